@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /**
  * A partial update of a key-value record, such as an increment or a new expiry, carried by a {@link
- * Write}. An edit is evaluated when its log entry is applied, so the leader appends it without
- * waiting for earlier writes to the same key.
+ * Write}. The leader evaluates it against its latest proposal for the key, so it waits for no
+ * earlier write.
  */
 public sealed interface Edit {
   /** The maximum time until an alarm. */

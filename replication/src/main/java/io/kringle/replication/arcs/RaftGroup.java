@@ -21,7 +21,6 @@ import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
-import io.kringle.replication.raft.Effects;
 import io.kringle.replication.raft.Election;
 import io.kringle.replication.raft.Follower;
 import io.kringle.replication.raft.Leadership;
@@ -37,6 +36,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * The Raft server of one key range (arc) on this node (Ongaro, Ousterhout 2014). It connects the
@@ -61,7 +61,7 @@ public final class RaftGroup implements RoleTransitions {
   public final AbsenceNotices absenceNotices;
   private final ReplicationContext node;
   private final SnapshotTransfers transfers;
-  private final Subjects subjects;
+  final Subjects subjects;
   final LogApplier applier;
   private final Repair repair;
   private final Audit audit;
@@ -81,7 +81,7 @@ public final class RaftGroup implements RoleTransitions {
     this.subjects = subjects;
     this.node = node;
     this.transfers = transfers;
-    this.replica = new Replica(node, arc, meta, new StorageEvents(), subjects.machines);
+    this.replica = new Replica(node, arc, meta, new StorageEvents());
     this.applier = new LogApplier(replica, new AppliedEvents());
     this.consistency = new RecordConsistency(replica);
     this.election = new Election(replica, this);
@@ -238,12 +238,6 @@ public final class RaftGroup implements RoleTransitions {
     }
 
     @Override
-    public void loaded() {
-      follower.loaded();
-      leadership().ifPresent(Leadership::loaded);
-    }
-
-    @Override
     public void turnEnded() {
       leadership().ifPresent(Leadership::turnEnded);
     }
@@ -266,8 +260,10 @@ public final class RaftGroup implements RoleTransitions {
 
   private final class AppliedEvents implements LogApplier.Listener {
     @Override
-    public void applied(Effects effects) {
-      leader().ifPresent(leader -> leader.applied(effects));
+    public void applied() {
+      if (term.isPresent()) {
+        term.get().leader().applied();
+      }
     }
 
     @Override
@@ -399,7 +395,9 @@ public final class RaftGroup implements RoleTransitions {
    */
   public boolean holdsData() {
     return !replica.node.storage.scan(replica.range(), Optional.empty(), 1).isEmpty()
-        || replica.unapplied().anyMatch(Entry::isData);
+        || leader().filter(leader -> !leader.overlay.isEmpty()).isPresent()
+        || LongStream.rangeClosed(replica.applied() + 1, replica.log.last())
+            .anyMatch(index -> replica.log.entry(index) instanceof Entry.Rows);
   }
 
   @Override

@@ -165,9 +165,14 @@ public final class Recoveries {
     }
     Configuration alone =
         replica.configuration().recovered(replica.arc, node.self(), node.world.random());
+    ArcStorage.Batch batch = node.storage.batch();
+    if (!found.complete()) {
+      group.subjects.menders.forEach(mender -> mender.accept(replica, batch));
+    }
     replace(
         group,
         replica.meta().recovered(alone),
+        batch,
         result -> done.accept(result.map(stored -> found.asRecovered())));
     node.counters.recovered++;
     node.world.report(
@@ -178,11 +183,11 @@ public final class Recoveries {
   }
 
   /** Replaces a replica with a new one of the same arc, and keeps the records. */
-  private void replace(RaftGroup group, ArcMeta meta, Consumer<Result<Void>> done) {
+  private void replace(
+      RaftGroup group, ArcMeta meta, ArcStorage.Batch batch, Consumer<Result<Void>> done) {
     long arc = group.replica.arc;
     group.retire();
     node.dataReplaced(meta.configuration().arc());
-    ArcStorage.Batch batch = node.storage.batch();
     group.replica.log.erase(batch);
     batch.putMeta(arc, Bytes.of(node.codec.encode(meta)));
     node.replicas.forget(arc);

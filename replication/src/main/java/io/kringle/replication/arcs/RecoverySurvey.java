@@ -45,7 +45,7 @@ public final class RecoverySurvey {
         group.replica.term(),
         group.replica.log.last(),
         group.replica.log.lastTerm(),
-        group.replica.hasAllRecords(),
+        group.replica.hasAllRecords() && group.replica.log.last() >= group.replica.copied(),
         group.replica.isBroken());
   }
 

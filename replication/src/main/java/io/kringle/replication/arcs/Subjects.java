@@ -1,11 +1,12 @@
 package io.kringle.replication.arcs;
 
+import io.kringle.replication.ArcStorage;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.LeaderDuty;
-import io.kringle.replication.raft.AppliedState;
-import io.kringle.replication.raft.StateMachine;
+import io.kringle.replication.raft.Replica;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -13,12 +14,15 @@ import java.util.function.Function;
  * adds to every replica and to every leader, before the first replica exists.
  */
 public final class Subjects {
-  final List<Function<AppliedState, StateMachine>> machines = new ArrayList<>();
+  final List<BiConsumer<Replica, ArcStorage.Batch>> menders = new ArrayList<>();
   final List<Function<ArcLeader, LeaderDuty>> duties = new ArrayList<>();
 
-  /** Gives each replica a state machine. */
-  public void addMachine(Function<AppliedState, StateMachine> factory) {
-    machines.add(factory);
+  /**
+   * Adds an action that makes the rows of an incomplete replica fit together, when an operator
+   * forces it to continue alone.
+   */
+  public void addMender(BiConsumer<Replica, ArcStorage.Batch> mender) {
+    menders.add(mender);
   }
 
   /** Gives each leader a duty, which may use those that were added before. */

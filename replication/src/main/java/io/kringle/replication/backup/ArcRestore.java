@@ -1,25 +1,22 @@
 package io.kringle.replication.backup;
 
 import io.kringle.Names;
-import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.ItemCollections;
-import io.kringle.replication.Records;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.Proposals;
 import io.kringle.replication.backup.BackupMessage.Row;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.stored.CollectionClock;
-import io.kringle.replication.messages.stored.Entry;
-import io.kringle.replication.messages.stored.LedgerItems;
+import io.kringle.replication.messages.stored.ArcMarks;
+import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.Receipt;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.RestoreMark;
 import io.kringle.replication.messages.stored.RestoreMark.Step;
 import io.kringle.replication.messages.stored.StorageKeys;
-import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.service.collections.CollectionHandlers;
@@ -32,8 +29,7 @@ import java.util.function.Supplier;
 
 /**
  * Restores a backup into a key range (arc) at its Raft leader: closes the range to clients, writes
- * rows, and opens it again. It converts the times and versions of the rows, so that log entries
- * hold only results.
+ * rows, and opens it again.
  */
 public final class ArcRestore {
   /** The maximum number of requests whose entries are not applied yet. */
@@ -49,7 +45,7 @@ public final class ArcRestore {
       "; restore into a new ring, or merge only the records with a given key prefix into this one";
 
   private final ArcLeader leader;
-  private final CollectionHandlers handlers;
+  final RestoredRows rows;
   private final Replica replica;
 
   private final DisposablePurge purge;
@@ -62,9 +58,9 @@ public final class ArcRestore {
 
   ArcRestore(ArcLeader leader, CollectionHandlers handlers) {
     this.leader = leader;
-    this.handlers = handlers;
+    this.rows = new RestoredRows(leader, handlers);
     this.replica = leader.replica;
-    purge = new DisposablePurge(replica);
+    purge = new DisposablePurge(replica, leader.overlay);
   }
 
   /** Reads what {@link #step} will read. */
@@ -100,17 +96,15 @@ public final class ArcRestore {
         return;
       }
     }
-    Entry.MarkRestore entry = new Entry.MarkRestore(replica.term(), request.plan(), step);
-    if (!replica.marks().after(entry).equals(replica.marks())) {
-      if (!replica.unapplied().allMatch(Entry::isDisposable)) {
+    ArcMarks next = replica.marks().after(request.plan(), step);
+    if (!next.equals(replica.marks())) {
+      if (!leader.overlay.changesOnly(id -> CollectionKind.of(id).isDisposable())) {
         // A pending entry may add data, or change the mark.
         done.accept(new ClientMessage.Busy());
         return;
       }
-      replica.append(entry);
-      if (step == Step.CLOSE) {
-        leader.close();
-      }
+      leader.overlay.reserve(0);
+      leader.overlay.mark(next);
       purge.restart();
     }
     boolean isPartial = step == Step.CLOSE && !purgeDisposable();
@@ -209,11 +203,14 @@ public final class ArcRestore {
 
   /** Access tokens do not count as data, as the operator may need one. */
   private Optional<String> describe(ArcStorage.StoredRecord stored) {
-    if (isReceipt(stored.key())) {
+    if (isReceipt(stored.key()) || StorageKeys.isValue(stored.key())) {
       return Optional.empty();
     }
-    if (!(RecordChecksum.open(replica.node.codec, stored.record()).orElse(null)
-        instanceof StoredState state)) {
+    StoredState state =
+        RecordChecksum.open(replica.node.codec, stored.record())
+            .flatMap(LargeRecord::stateOf)
+            .orElse(null);
+    if (state == null) {
       return Optional.of("topics, queues or other state of services");
     }
     return state.isIndexed() && !stored.key().startsWith(Names.INTERNAL)
@@ -233,34 +230,23 @@ public final class ArcRestore {
     if (!isReady(done)) {
       return;
     }
-    List<Row> rows =
+    List<Row> leading =
         request.rows().stream()
             .limit(BackupMessage.WriteRows.MAX_ROWS)
             .takeWhile(row -> replica.range().contains(row.id()))
             .toList();
-    Optional<ClientMessage.Reply> refusal = refusal(request, rows);
+    Optional<ClientMessage.Reply> refusal = refusal(request, leading);
     if (refusal.isPresent()) {
       done.accept(refusal.get());
       return;
     }
-    long now = replica.clock.now();
-    for (Row row : rows) {
-      long mergedFrom =
-          request.isMerge() && row.value() instanceof StoredState state ? state.version() : 0;
-      converted(row, request, now)
-          .ifPresent(
-              value ->
-                  replica.append(
-                      new Entry.RestoreRow(
-                          replica.term(),
-                          row.key(),
-                          RecordChecksum.close(replica.node.codec, value),
-                          now,
-                          mergedFrom)));
+    if (!leading.stream().allMatch(row -> rows.propose(row, request))) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return;
     }
-    lastRowAt = replica.log.last();
+    lastRowAt = leader.overlay.lastIndex();
     verifier = Optional.empty();
-    replyWhenApplied(() -> new BackupMessage.RowsWritten(rows.size()), done);
+    replyWhenApplied(() -> new BackupMessage.RowsWritten(leading.size()), done);
   }
 
   private Optional<ClientMessage.Reply> refusal(BackupMessage.WriteRows request, List<Row> rows) {
@@ -278,7 +264,7 @@ public final class ArcRestore {
     }
     return leader
         .proposals
-        .refusal(new Entry.RestoreRow(replica.term(), "", Bytes.EMPTY, 0, 0), FairShare.ANONYMOUS)
+        .refusal(Proposals.Demand.DATA, FairShare.ANONYMOUS, 1)
         .flatMap(
             reply ->
                 reply instanceof ClientMessage.OutOfSpace full
@@ -290,50 +276,22 @@ public final class ArcRestore {
     return Optional.of(new BackupMessage.Declined(kind, reason));
   }
 
-  /** Moves a row from the time of its old arc to the time {@code now} of this one. */
-  private Optional<Stored> converted(Row row, BackupMessage.WriteRows request, long now) {
-    long then = request.time();
-    if (row.value() instanceof StoredState state) {
-      RestorePlan plan = request.plan();
-      long version =
-          request.isMerge()
-              ? plan.mergedVersionOf(state.version())
-              : plan.versionOf(state.version());
-      long left = Math.max(1, Math.min(state.expires() - then, Records.MAX_TTL.toMillis()));
-      return Optional.of(
-          state
-              .detached(version, now, state.expires() == 0 ? 0 : now + left)
-              .attached(state.attachment().map(attachment -> attachment.moved(then, now))));
-    }
-    if (row.value() instanceof LedgerItems items) {
-      return Optional.of(items.at(0, items.time() - then + now));
-    }
-    if (!(row.value() instanceof Stored.CollectionItem item)) {
-      return Optional.of(row.value());
-    }
-    if (CollectionClock.isClock(row.key())) {
-      return Optional.of(
-          BackupRows.clock(row.id(), CollectionClock.offset(item.value()) + then - now).value());
-    }
-    ItemCollections.Item original =
-        new ItemCollections.Item(
-            StorageKeys.keyOnCollection(row.key()).orElseThrow(), item.value());
-    return handlers
-        .ask(row.id(), handler -> handler.restoredValue(original), Optional.of(item.value()))
-        .map(value -> new Stored.CollectionItem(0, value));
-  }
-
   /** Returns whether entries may be appended now; otherwise tells the caller to retry. */
   private boolean isReady(Consumer<ClientMessage.Reply> done) {
     if (!leader.leadership.mayPropose()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return false;
     }
-    if (pending >= MAX_PENDING) {
+    if (pending >= MAX_PENDING || isChanging()) {
       done.accept(new ClientMessage.Busy());
       return false;
     }
     return true;
+  }
+
+  /** Whether a change of the range or the members is pending. */
+  private boolean isChanging() {
+    return replica.configurations.latestIndex() > replica.applied();
   }
 
   /** After a split, the entries have had no effect on the other half, so the caller must retry. */

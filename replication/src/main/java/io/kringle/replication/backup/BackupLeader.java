@@ -1,21 +1,21 @@
 package io.kringle.replication.backup;
 
-import io.kringle.replication.Edit;
 import io.kringle.replication.Reads;
+import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.DecodedRow;
 import io.kringle.replication.arcs.leader.LeaderDuty;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.raft.Effects;
 import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.records.RecordInterceptor;
 import io.kringle.replication.records.RecordLeader;
 import io.kringle.replication.service.collections.CollectionHandlers;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Lets backups read a key range that this node leads, and restores write to it. */
-public final class BackupLeader implements LeaderDuty, RecordInterceptor {
+public final class BackupLeader implements LeaderDuty {
   public final DecisionPause pause;
 
   final ArcRestore restore;
@@ -30,7 +30,7 @@ public final class BackupLeader implements LeaderDuty, RecordInterceptor {
     this.pause = new DecisionPause(replica.node.world, replica::range);
     this.restore = new ArcRestore(leader, handlers);
     this.wasRestoring = replica.marks().isClosed();
-    leader.duty(RecordLeader.class).intercept(this);
+    leader.duty(RecordLeader.class).pauseDecisionsWhile(pause::isActive);
   }
 
   /** Lets a backup read the replica at a moment when it has every acknowledged write. */
@@ -52,6 +52,14 @@ public final class BackupLeader implements LeaderDuty, RecordInterceptor {
     }
   }
 
+  void restoreRows(BackupMessage.WriteRows request, Consumer<ClientMessage.Reply> done) {
+    leader.inAnyOrder(
+        ReplicationConfig.MAX_RECORD_BYTES,
+        from -> restore.rows.dryRun(from, request),
+        () -> restore.write(request, done),
+        done);
+  }
+
   /** Takes a step of a restore, as {@link ArcRestore#step} does. */
   void restoreStep(BackupMessage.TakeStep request, Consumer<ClientMessage.Reply> done) {
     leader.inAnyOrder(
@@ -59,25 +67,12 @@ public final class BackupLeader implements LeaderDuty, RecordInterceptor {
   }
 
   @Override
-  public boolean intercepts(Attempt attempt) {
-    Edit edit = attempt.request().write().edit().orElse(null);
-    boolean decides =
-        edit instanceof Edit.Attach
-            || (edit instanceof Edit.Settle settle && settle.step() != Edit.Settle.Step.ABORT);
-    boolean isPaused = decides && pause.isActive();
-    if (isPaused) {
-      attempt.reply(new ClientMessage.Locked());
-    }
-    return isPaused;
-  }
-
-  @Override
-  public void applied(Effects effects) {
+  public void applied(List<DecodedRow> rows) {
     pause.expire();
   }
 
   @Override
-  public void replied(Effects effects) {
+  public void replied(List<DecodedRow> rows) {
     if (wasRestoring != replica.marks().isClosed()) {
       wasRestoring = !wasRestoring;
       leader.reset();

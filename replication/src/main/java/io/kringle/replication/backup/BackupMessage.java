@@ -133,7 +133,7 @@ public sealed interface BackupMessage extends ClientMessage {
    */
   record WriteRows(Id at, RestorePlan plan, boolean isMerge, long time, List<Row> rows)
       implements BackupMessage, SentOnce {
-    /** The maximum number of rows, each of which becomes a log entry. */
+    /** The maximum number of rows in one request. */
     public static final int MAX_ROWS = 512;
 
     public WriteRows {

@@ -117,7 +117,10 @@ public final class BackupRows {
           && isNumber(Math.abs(items.time()))
           && fits(items.bytes() + ITEM_ENVELOPE * (items.ops().size() - 1L));
     }
-    Bytes value = ((Stored.CollectionItem) row.value()).value();
+    if (!(row.value() instanceof Stored.CollectionItem item)) {
+      return false;
+    }
+    Bytes value = item.value();
     Optional<String> own =
         key.startsWith(StorageKeys.ofCollectionItem(row.id(), ""))
             ? StorageKeys.keyOnCollection(key)

@@ -26,18 +26,12 @@ public final class BackupServer {
     this.snapshots = new BackupSnapshots(node, server.groups);
   }
 
-  /**
-   * Registers the state machine, the leader and the requests, after those of all other subjects.
-   */
+  /** Registers the leader and the requests, after those of all other subjects. */
   public void register(CollectionHandlers handlers) {
-    server.groups.subjects.addMachine(state -> new RestoreMachine(state, node.codec));
+
     server.groups.subjects.addDuty(leader -> new BackupLeader(leader, handlers));
     server.onLeader(TakeStep.class, TakeStep::at, BackupLeader.class, BackupLeader::restoreStep);
-    server.onLeader(
-        WriteRows.class,
-        WriteRows::at,
-        BackupLeader.class,
-        (here, request, reply) -> here.restore.write(request, reply));
+    server.onLeader(WriteRows.class, WriteRows::at, BackupLeader.class, BackupLeader::restoreRows);
     server.on(BackupMessage.ReadPage.class, this::readPage);
     server.onLeader(
         CutMessage.Pause.class,

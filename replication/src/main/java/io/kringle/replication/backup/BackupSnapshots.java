@@ -12,11 +12,13 @@ import io.kringle.replication.backup.BackupMessage.Row;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.Intent;
+import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
+import io.kringle.replication.records.RecordRows;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -87,8 +89,12 @@ public final class BackupSnapshots {
 
     /** Jumps over the rest of a disposable collection, unless the backup includes it. */
     List<ArcStorage.StoredRecord> scan(Optional<ArcStorage.RecordKey> after, int maxBytes) {
-      return view.scan(
-          range, includesDisposable ? after : after.map(StorageKeys::skippingDisposable), maxBytes);
+      return RecordRows.scan(
+          node.codec,
+          view::scan,
+          range,
+          includesDisposable ? after : after.map(StorageKeys::skippingDisposable),
+          maxBytes);
     }
   }
 
@@ -196,11 +202,16 @@ public final class BackupSnapshots {
     for (ArcStorage.StoredRecord row :
         snapshot.view.scan(new Arc(id, id.next()), Optional.empty(), 1)) {
       if (row.key().equals(request.primary())) {
-        return RecordChecksum.open(node.codec, row.record()).orElse(null)
-                instanceof StoredState state
-            ? new CutMessage.Decision(
-                state.intentOf(request.transaction()).filter(Intent::isCommitted).isPresent())
-            : new BackupMessage.SnapshotLost();
+        return RecordChecksum.open(node.codec, row.record())
+            .flatMap(LargeRecord::stateOf)
+            .<ClientMessage.Reply>map(
+                state ->
+                    new CutMessage.Decision(
+                        state
+                            .intentOf(request.transaction())
+                            .filter(Intent::isCommitted)
+                            .isPresent()))
+            .orElseGet(BackupMessage.SnapshotLost::new);
       }
     }
     return new CutMessage.Decision(false);

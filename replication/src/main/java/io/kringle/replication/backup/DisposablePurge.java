@@ -2,10 +2,12 @@ package io.kringle.replication.backup;
 
 import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.ArcStorage.StoredRecord;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.StorageReader;
-import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.arcs.leader.Overlay;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.raft.Replica;
+import io.kringle.replication.service.collections.ArcCollections;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
@@ -22,12 +24,14 @@ final class DisposablePurge {
   private static final int PAGE_BYTES = 256 * 1024;
 
   private final Replica replica;
+  private final Overlay overlay;
   private Optional<Position> position = Optional.empty();
 
   /** The last key that was visited. Another term may lack the removals, and a merge adds keys. */
   private record Position(long term, Arc range, RecordKey last) {}
 
-  DisposablePurge(Replica replica) {
+  DisposablePurge(Replica replica, Overlay overlay) {
+    this.overlay = overlay;
     this.replica = replica;
   }
 
@@ -62,9 +66,7 @@ final class DisposablePurge {
     }
     removed.forEach(
         (shard, keys) ->
-            replica.append(
-                new Entry.ChangeCollection(
-                    replica.term(), shard, List.of(), keys, replica.clock.now(), false)));
+            ArcCollections.put(overlay, shard, new ItemCollections.Change(List.of(), keys)));
     return false;
   }
 }

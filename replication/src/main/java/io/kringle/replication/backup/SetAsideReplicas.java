@@ -9,6 +9,7 @@ import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.raft.Replica;
+import io.kringle.replication.records.RecordRows;
 import io.kringle.ring.Arc;
 import io.kringle.spi.BackupService;
 import java.time.Duration;
@@ -62,7 +63,12 @@ public final class SetAsideReplicas {
   private void movePage(long number, SetAsideReplica before) {
     ArcStorage.Batch batch = node.storage.batch();
     Optional<ArcStorage.RecordKey> last = before.last().map(StorageKeys::of);
-    List<ArcStorage.StoredRecord> chunk = node.storage.scan(before.range(), last, PAGE_BYTES);
+    List<ArcStorage.StoredRecord> chunk =
+        RecordRows.scan(node.codec, node.storage::scan, before.range(), last, PAGE_BYTES);
+    if (chunk.isEmpty()) {
+      // Only the rows of large values are left.
+      batch.removeRecords(before.range());
+    }
     List<BackupMessage.Row> rows = new ArrayList<>();
     for (ArcStorage.StoredRecord each : chunk) {
       Optional<Stored> value = RecordChecksum.open(node.codec, each.record());

@@ -25,7 +25,13 @@ public final class Journal {
   public interface Writer {
     boolean isAlive();
 
+    /** Completes the changes of this turn. */
+    void appendDraft();
+
     boolean hasUnsaved();
+
+    /** Whether its changes must not become durable before the rows that are applied. */
+    boolean awaitsRows();
 
     /** Adds the pending changes to a batch; returns the callback for its durability. */
     Consumer<Result<Void>> save(ArcStorage.Batch batch);
@@ -54,8 +60,9 @@ public final class Journal {
   }
 
   private void endTurn() {
-    scheduled = false;
     List<Writer> writers = new ArrayList<>(touched);
+    writers.forEach(Writer::appendDraft);
+    scheduled = false;
     touched.clear();
     write(unsaved(writers));
     for (Writer writer : writers) {
@@ -81,10 +88,17 @@ public final class Journal {
     }
     ArcStorage.Batch batch = storage.batch();
     List<Consumer<Result<Void>>> saved = new ArrayList<>(writers.size());
+    boolean awaitsRows = false;
     for (Writer writer : writers) {
+      awaitsRows |= writer.awaitsRows();
       saved.add(writer.save(batch));
     }
-    storage.commit(batch, result -> saved.forEach(each -> each.accept(result)));
+    Consumer<Result<Void>> durable = result -> saved.forEach(each -> each.accept(result));
+    if (awaitsRows) {
+      storage.commit(batch, durable);
+    } else {
+      storage.commitAhead(batch, durable);
+    }
     afterWrite.run();
   }
 }

@@ -41,6 +41,7 @@ public final class KeyIndex {
 
   private String pruneFrom = "";
   private boolean isRunning;
+  private boolean hasFailed;
   private final Prefetch prefetch;
 
   KeyIndex(ReplicationContext node) {
@@ -115,18 +116,12 @@ public final class KeyIndex {
   }
 
   private void step() {
-    isRunning = !dropped.isEmpty() && node.acceptsBulkWrites();
+    isRunning = !hasFailed && !dropped.isEmpty() && node.acceptsBulkWrites();
     if (isRunning && prefetch.isReady(reader -> nextKeys(reader, key -> {}), this::step)) {
       ArcStorage.Batch batch = node.storage.batch();
       prune(batch);
-      // After a failed write the work stays stopped, as the storage accepts no further batch.
-      node.storage.commitReplayable(
-          batch,
-          result -> {
-            if (result.isOk()) {
-              node.world.after(BETWEEN_CHUNKS, this::step);
-            }
-          });
+      node.storage.commitReplayable(batch, result -> hasFailed |= !result.isOk());
+      node.world.after(BETWEEN_CHUNKS, this::step);
     }
   }
 

@@ -167,7 +167,7 @@ public final class MemberDisks {
     batch.putMeta(META_KEY, Bytes.of(codec.encode(new DiskReport.All(all, doubted, charges))));
     Map<Disk, Known> written = new TreeMap<>(ORDER);
     written.putAll(known);
-    storage.commit(
+    storage.commitAhead(
         batch,
         result -> {
           if (result.isOk()) {

@@ -77,7 +77,7 @@ public final class PressureMonitor {
     if (isSlow() && !isProbing && world.now() - probedAt >= PROBE_INTERVAL_NANOS) {
       isProbing = true;
       probedAt = world.now();
-      storage.commit(storage.batch(), result -> isProbing = false);
+      storage.commitAhead(storage.batch(), result -> isProbing = false);
     }
   }
 

@@ -75,6 +75,7 @@ public final class ReplicationContext {
 
   private final List<Runnable> leadershipListeners = new ArrayList<>();
   private final List<Consumer<Arc>> replacementListeners = new ArrayList<>();
+  private final List<RowListener> rowListeners = new ArrayList<>();
   private OptionalLong lastLowSpaceAt = OptionalLong.empty();
   private StorageSpace space = StorageSpace.Disk.of(SpaceLevel.OK);
 
@@ -114,6 +115,11 @@ public final class ReplicationContext {
 
     /** Whether this node keeps the data of any removed replica. */
     boolean hasSetAside();
+  }
+
+  /** Receives the rows that a replica, leader or not, has changed by applying an entry. */
+  public interface RowListener {
+    void applied(Arc range, long index, Entry.Rows entry);
   }
 
   /** Sends the messages that promise durable state to another replica. */
@@ -169,6 +175,16 @@ public final class ReplicationContext {
 
   public void dataReplaced(Arc range) {
     replacementListeners.forEach(listener -> listener.accept(range));
+  }
+
+  public void onRowsApplied(RowListener listener) {
+    rowListeners.add(listener);
+  }
+
+  public void rowsApplied(Arc range, long index, Entry.Rows entry) {
+    for (int i = 0; i < rowListeners.size(); i++) {
+      rowListeners.get(i).applied(range, index, entry);
+    }
   }
 
   public StorageSpace space() {

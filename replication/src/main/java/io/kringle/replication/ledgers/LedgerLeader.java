@@ -3,13 +3,16 @@ package io.kringle.replication.ledgers;
 import static java.util.Objects.requireNonNull;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Reads;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.DecodedRow;
 import io.kringle.replication.arcs.leader.LeaderDuty;
+import io.kringle.replication.arcs.leader.Overlay;
 import io.kringle.replication.arcs.leader.Proposals;
 import io.kringle.replication.ledgers.LedgerMessage.LedgerPage;
 import io.kringle.replication.ledgers.LedgerMessage.LedgerSummary;
@@ -17,24 +20,22 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.NotLeader;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply;
-import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.StorageKeys;
-import io.kringle.replication.raft.Effects;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.raft.WriteBuffer;
 import io.kringle.ring.Id;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Serves append-only logs at the leader: deduplicates and appends items, and trims the oldest. It
@@ -49,11 +50,19 @@ public final class LedgerLeader implements LeaderDuty {
   /** The cache is measured once in this many additions, as that visits each ledger. */
   private static final int MEASURE_INTERVAL = 64;
 
+  /** An upper bound of a row without its items or epochs. */
+  private static final int ROW_BYTES = 256;
+
   private final ArcLeader leader;
   private final LedgerListeners listeners;
   private final Replica replica;
   private final Proposals proposals;
+  private final Overlay overlay;
   private final LedgerReader reader;
+  private final LedgerReader proposed;
+
+  /** The appends whose listeners have not been notified, in log order. */
+  private final Deque<Append> unannounced = new ArrayDeque<>();
 
   /** The recently used ledgers, in access order. */
   private final Map<Id, OpenLedger> open = new LinkedHashMap<>(16, 0.75f, true);
@@ -64,12 +73,25 @@ public final class LedgerLeader implements LeaderDuty {
   private final LeaderMemory.Account account;
   private long additions;
 
+  private static final class Append {
+    final Id ledger;
+    final LedgerItems items;
+    int audience;
+
+    Append(Id ledger, LedgerItems items) {
+      this.ledger = ledger;
+      this.items = items;
+    }
+  }
+
   LedgerLeader(ArcLeader leader, LedgerListeners listeners) {
     this.leader = leader;
     this.listeners = listeners;
     this.replica = leader.replica;
     this.proposals = leader.proposals;
+    this.overlay = leader.overlay;
     this.reader = new LedgerReader(replica);
+    this.proposed = reader.through(overlay);
     this.account =
         replica.node.leaderMemory.openCache(
             () -> open.values().stream().mapToLong(OpenLedger::heapBytes).sum(),
@@ -78,14 +100,14 @@ public final class LedgerLeader implements LeaderDuty {
 
   public void add(LedgerMessage.Add add, Consumer<Reply> done) {
     Id id = add.ledger();
-    Reads rows = from -> dryRun(from, id, add.ops().size(), add.bytes());
+    Reads rows = from -> dryRun(from, id, add.ops().size(), add.bytes(), 0);
     leader.inOrder(
         id, add.bytes(), rows, () -> leader.admit(id, () -> append(add, done), done), done);
   }
 
   void retain(LedgerMessage.Retain retain, Consumer<Reply> done) {
     Id id = retain.ledger();
-    Reads rows = from -> dryRun(from, id, 0, 0);
+    Reads rows = from -> dryRun(from, id, 0, 0, retain.before());
     leader.inOrder(id, 0, rows, () -> leader.admit(id, () -> keep(retain, done), done), done);
   }
 
@@ -99,42 +121,17 @@ public final class LedgerLeader implements LeaderDuty {
     leader.readMany(0, summary, reply -> summarize(request.ledger(), reply), done);
   }
 
-  /** Adds the number of subscribers to the reply of each appended item. */
-  @Override
-  public void applied(Effects effects) {
-    List<LedgerMachine.Added> items = effects.of(LedgerMachine.Added.class);
-    if (!items.isEmpty()) {
-      Map<Long, Integer> audiences = added(items);
-      effects
-          .outcomes()
-          .replaceAll(
-              outcome ->
-                  outcome.reply() instanceof DataReply.Added added
-                      ? new Effects.Outcome(
-                          outcome.index(), added.to(audiences.getOrDefault(outcome.index(), 0)))
-                      : outcome);
-    }
-  }
-
-  @Override
-  public void replied(Effects effects) {
-    List<LedgerMachine.Kept> kept = effects.of(LedgerMachine.Kept.class);
-    if (!kept.isEmpty()) {
-      new LinkedHashSet<>(kept).forEach(each -> trim(each.ledger()));
-    }
-  }
-
   @Override
   public void dryRunSweep(StorageReader source, List<ArcStorage.StoredRecord> rows) {
     for (ArcStorage.StoredRecord row : rows) {
       if (StorageKeys.isReserved(row.key()) && row.key().equals(StorageKeys.ofLedger(row.id()))) {
-        dryRun(source, row.id(), 0, 0);
+        dryRun(source, row.id(), 0, 0, 0);
       }
     }
   }
 
   @Override
-  public void sweep(List<WriteBuffer.Row> rows) {
+  public void sweep(List<DecodedRow> rows) {
     rows.stream().filter(row -> row.value() instanceof LedgerHead).forEach(row -> trim(row.id()));
   }
 
@@ -144,12 +141,18 @@ public final class LedgerLeader implements LeaderDuty {
   }
 
   /** Reads what adding some items will read; for none, what {@link #trim} will. */
-  private void dryRun(StorageReader source, Id id, int items, int bytes) {
-    LedgerReader dryRun = LedgerReader.dryRun(replica, source);
-    Optional.ofNullable(open.get(id))
-        .map(known -> known.copy(dryRun))
-        .or(() -> OpenLedger.read(dryRun, id))
-        .ifPresent(ledger -> ledger.firstToKeep(replica.clock.now(), items, bytes));
+  private void dryRun(StorageReader source, Id id, int items, int bytes, long before) {
+    LedgerReader applied = LedgerReader.dryRun(replica, source);
+    LedgerReader latest = applied.through(overlay);
+    Optional<OpenLedger> ledger =
+        Optional.ofNullable(open.get(id))
+            .map(OpenLedger::copy)
+            .or(() -> OpenLedger.read(applied, id));
+    Optional<LedgerHead> head = latest.head(id).filter(found -> found.hasNext(items));
+    if (ledger.isPresent() && head.isPresent()) {
+      LedgerHead after = head.get().appended(0, replica.recoveries(), items, bytes);
+      ledger.get().trim(latest, after, head.get().last(), items > 0, before, replica.clock.now());
+    }
   }
 
   /** Appends the new items in one entry; replies as {@link AppendReplies} does. */
@@ -171,7 +174,7 @@ public final class LedgerLeader implements LeaderDuty {
       Consumer<Reply> callback = reply -> replies.take(position, reply);
       if (operations.containsKey(op)) {
         operations.merge(op, callback, Consumer::andThen);
-      } else if (!proposals.takeOver(op, Entry.AddItems.class, id, callback)
+      } else if (!proposals.takeOver(operation(op, id), callback)
           && isNew(op, id, found.get(), add.born(), callback)) {
         operations.put(op, callback);
         payloads.add(add.payloads().get(i));
@@ -185,22 +188,74 @@ public final class LedgerLeader implements LeaderDuty {
     }
   }
 
+  private static Proposals.Operation operation(OpId op, Id ledger) {
+    return new Proposals.Operation(op, LedgerMessage.Add.class, ledger);
+  }
+
   private void propose(
       LedgerMessage.Add add,
       OpenLedger ledger,
       Map<OpId, Consumer<Reply>> operations,
       List<Bytes> payloads) {
-    long now = replica.clock.now();
-    int bytes = FieldRanges.bytes(payloads);
-    long first = ledger.firstToKeep(now, payloads.size(), bytes);
-    List<OpId> ops = List.copyOf(operations.keySet());
-    Entry entry =
-        new Entry.AddItems(
-            replica.term(), add.ledger(), ops, payloads, now, first, replica.recoveries());
-
-    if (proposals.propose(entry, add.token(), operations)) {
-      ledger.proposed(replica.log.last(), payloads.size(), bytes, first);
+    Id id = add.ledger();
+    int count = payloads.size();
+    LedgerHead before = proposed.head(id).orElse(null);
+    Optional<Reply> refusal = proposals.refusal(Proposals.Demand.DATA, add.token(), count);
+    if (before == null || refusal.isPresent() || !before.hasNext(count)) {
+      Reply reply = before == null ? NotLeader.UNKNOWN : refusal.orElseGet(DataReply.NotNext::new);
+      operations.values().forEach(done -> done.accept(reply));
+      return;
     }
+    int bytes = FieldRanges.bytes(payloads) + ENVELOPE * count;
+    long index = reserve(bytes + ROW_BYTES);
+    LedgerItems items =
+        new LedgerItems(
+            index,
+            before.last() + 1,
+            List.copyOf(operations.keySet()),
+            replica.clock.now(),
+            before.total(),
+            payloads);
+    LedgerHead head = before.appended(index, replica.recoveries(), count, items.bytes());
+    overlay.put(id, StorageKeys.ofItem(id, items.first()), items, 0);
+    overlay.put(id, StorageKeys.ofLedger(id), head, 0);
+    Append append = new Append(id, items);
+    unannounced.add(append);
+    String payer = proposals.charge(Proposals.Demand.DATA, add.token(), count, bytes);
+    long next = items.first();
+    for (Map.Entry<OpId, Consumer<Reply>> each : operations.entrySet()) {
+      long sequence = next++;
+      proposals.await(
+          operation(each.getKey(), id),
+          payer,
+          bytes / count,
+          () -> added(append, sequence),
+          each.getValue());
+    }
+    drop(id, head, ledger.trim(proposed, head, head.last(), true, 0, items.time()));
+  }
+
+  /** Makes room for a head and further rows, and returns the index of their entry. */
+  private long reserve(long bytes) {
+    long index = overlay.reserve(bytes + ROW_BYTES);
+    overlay.count(bytes + ROW_BYTES);
+    return index;
+  }
+
+  /** Proposes a trim, and returns whether it drops anything. */
+  private boolean drop(Id ledger, LedgerHead head, OpenLedger.Trim trim) {
+    if (trim.batches().isEmpty() || !overlay.covers(ledger)) {
+      return false;
+    }
+    long index = reserve((long) ROW_BYTES / 2 * trim.batches().size());
+    trim.batches()
+        .forEach(first -> overlay.put(ledger, StorageKeys.ofItem(ledger, first), null, 0));
+    overlay.put(
+        ledger,
+        StorageKeys.ofLedger(ledger),
+        head.trimmed(index, trim.first(), trim.forgotten()),
+        0);
+    return true;
   }
 
   /** Whether an item is new. If it is or may be a duplicate, {@code done} gets the reply. */
@@ -220,24 +275,31 @@ public final class LedgerLeader implements LeaderDuty {
 
   private void keep(LedgerMessage.Retain retain, Consumer<Reply> done) {
     Id id = retain.ledger();
-    Consumer<Reply> callback = done;
-    long first = 0;
-    if (retain.before() > 0) {
-      long max = reader.head(id).map(head -> head.first() + OpenLedger.MAX_TRIM).orElse(0L);
-      first = Math.min(retain.before(), max);
-      // The cache would still deduplicate against the removed items.
-      callback =
-          reply -> {
+    Proposals.Operation op = new Proposals.Operation(retain.op(), LedgerMessage.Retain.class, id);
+    if (proposals.takeOver(op, done)) {
+      return;
+    }
+    Optional<OpenLedger> ledger = find(id);
+    Optional<LedgerHead> before = ledger.flatMap(any -> proposed.head(id));
+    Optional<Reply> refusal = proposals.refusal(Proposals.Demand.NONE, FairShare.ANONYMOUS, 1);
+    if (before.isEmpty() || refusal.isPresent()) {
+      done.accept(refusal.orElse(NotLeader.UNKNOWN));
+      return;
+    }
+    LedgerHead head = before.get().keeping(reserve(0), retain.retention());
+    overlay.put(id, StorageKeys.ofLedger(id), head, 0);
+    String payer = proposals.charge(Proposals.Demand.NONE, FairShare.ANONYMOUS, 1, ROW_BYTES);
+    trim(id, ledger.orElseThrow(), head, retain.before());
+    Supplier<Reply> retained =
+        () -> {
+          if (retain.before() > 0) {
+            // The cache would still deduplicate against the removed items.
+            announce();
             open.remove(id);
-            done.accept(reply);
-          };
-    }
-    if (!proposals.takeOver(retain.op(), Entry.KeepItems.class, id, callback)) {
-      proposals.propose(
-          retain.op(),
-          new Entry.KeepItems(replica.term(), id, Optional.of(retain.retention()), first),
-          callback);
-    }
+          }
+          return new LedgerMessage.Retained(head.retention());
+        };
+    proposals.await(op, payer, ROW_BYTES, retained, done);
   }
 
   private void summarize(Id ledger, Consumer<Reply> done) {
@@ -255,19 +317,26 @@ public final class LedgerLeader implements LeaderDuty {
   }
 
   /** Notifies the listeners of committed items; returns the subscriber counts by entry index. */
-  private Map<Long, Integer> added(List<LedgerMachine.Added> added) {
-    Map<Id, List<LedgerItems>> byLedger = new LinkedHashMap<>();
-    for (LedgerMachine.Added each : added) {
-      byLedger.computeIfAbsent(each.ledger(), none -> new ArrayList<>()).add(each.items());
+  private Reply added(Append append, long sequence) {
+    announce();
+    return new DataReply.Added(sequence, append.audience, append.items.index());
+  }
+
+  /** Notifies the listeners of all applied items, once for each ledger. */
+  private void announce() {
+    Map<Id, List<Append>> byLedger = new LinkedHashMap<>();
+    while (!unannounced.isEmpty() && unannounced.getFirst().items.index() <= replica.applied()) {
+      Append append = unannounced.removeFirst();
+      byLedger.computeIfAbsent(append.ledger, none -> new ArrayList<>()).add(append);
     }
-    Map<Long, Integer> audiences = new HashMap<>();
     byLedger.forEach(
         (ledger, all) -> {
-          Optional.ofNullable(open.get(ledger)).ifPresent(known -> all.forEach(known::added));
-          int audience = listeners.onAppended(ledger, flatten(all));
-          all.forEach(items -> audiences.put(items.index(), audience));
+          List<LedgerItems> batches = all.stream().map(append -> append.items).toList();
+          Optional.ofNullable(open.get(ledger))
+              .ifPresent(known -> batches.forEach(known::remember));
+          int audience = listeners.onAppended(ledger, flatten(batches));
+          all.forEach(append -> append.audience = audience);
         });
-    return audiences;
   }
 
   private static List<Ledgers.Item> flatten(List<LedgerItems> all) {
@@ -282,18 +351,19 @@ public final class LedgerLeader implements LeaderDuty {
     return flat;
   }
 
-  /** Trims the oldest items, after a change of retention or during a sweep. */
-  private void trim(Id ledger) {
-    if (!leader.leadership.mayPropose()) {
-      return;
+  /** Trims the oldest items during a sweep, or goes on with a long trim. */
+  private void trim(Id id) {
+    if (leader.leadership.mayPropose() && overlay.covers(id)) {
+      find(id).ifPresent(ledger -> proposed.head(id).ifPresent(head -> trim(id, ledger, head, 0)));
     }
-    Optional<OpenLedger> found = find(ledger);
-    Optional<LedgerHead> head = reader.head(ledger);
-    if (found.isPresent() && head.isPresent()) {
-      long first = found.get().firstToKeep(replica.clock.now(), 0, 0);
-      if (first > head.get().first()) {
-        replica.append(new Entry.KeepItems(replica.term(), ledger, Optional.empty(), first));
-      }
+  }
+
+  private void trim(Id id, OpenLedger ledger, LedgerHead head, long before) {
+    if (drop(
+        id, head, ledger.trim(proposed, head, head.last(), false, before, replica.clock.now()))) {
+      overlay.freesSpace();
+      Reads rows = from -> dryRun(from, id, 0, 0, 0);
+      leader.readAfterLog(done -> leader.inOrder(id, 0, rows, () -> trim(id), done), refusal -> {});
     }
   }
 

@@ -1,50 +1,63 @@
 package io.kringle.replication.ledgers;
 
+import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.replication.StorageReader;
+import io.kringle.replication.arcs.leader.Overlay;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
+import io.kringle.replication.messages.stored.RowRead;
 import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.raft.WriteBuffer;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.Optional;
 
 /** Reads append-only logs from the local replica. Corrupt items are repaired, never returned. */
 public final class LedgerReader {
+  /** Ledgers are read in order, so a miss loads this much of what follows. */
+  private static final int READ_AHEAD_BYTES = 512 * 1024;
+
   private final Replica replica;
 
   private final StorageReader source;
-  private final WriteBuffer stored;
+  private final Optional<Overlay> overlay;
   private final boolean isDryRun;
 
   public LedgerReader(Replica replica) {
-    this(replica, replica.node.storage, false);
+    this(replica, replica.node.storage, Optional.empty(), false);
   }
 
-  private LedgerReader(Replica replica, StorageReader source, boolean isDryRun) {
+  private LedgerReader(
+      Replica replica, StorageReader source, Optional<Overlay> overlay, boolean isDryRun) {
     this.replica = replica;
     this.source = source;
-    this.stored = new WriteBuffer(source, replica.node.codec);
+    this.overlay = overlay;
     this.isDryRun = isDryRun;
   }
 
   /** Returns a reader that takes a missing batch for a cache miss, and reads ahead from there. */
   public static LedgerReader dryRun(Replica replica, StorageReader source) {
-    return new LedgerReader(replica, source, true);
+    return new LedgerReader(replica, source, Optional.empty(), true);
   }
 
-  /** Returns a lower bound of the log index that all reads reflect. */
-  long applied() {
-    return replica.known();
+  /** Returns a reader that sees the leader's unapplied changes too. */
+  LedgerReader through(Overlay proposed) {
+    return new LedgerReader(replica, source, Optional.of(proposed), isDryRun);
+  }
+
+  private <T extends Stored> RowRead<T> read(Class<T> type, Id ledger, String key) {
+    return overlay.isPresent()
+        ? overlay.get().read(source, type, ledger, key)
+        : RowRead.of(replica.node.codec, type, source.record(ledger, key));
   }
 
   /** Returns the head of a ledger; empty if it is corrupt. */
   Optional<LedgerHead> head(Id ledger) {
     return reportIfCorrupt(
-        ledger,
-        stored.stored(LedgerHead.class, ledger, StorageKeys.ofLedger(ledger)).or(LedgerHead.NONE));
+        ledger, read(LedgerHead.class, ledger, StorageKeys.ofLedger(ledger)).or(LedgerHead.NONE));
   }
 
   /**
@@ -56,14 +69,17 @@ public final class LedgerReader {
     Optional<LedgerItems> found = Optional.empty();
     boolean isDamaged = false;
     for (long first = sequence; first >= lowest && found.isEmpty() && !isDamaged; first--) {
-      WriteBuffer.Found<LedgerItems> here =
-          stored.stored(LedgerItems.class, ledger, StorageKeys.ofItem(ledger, first));
+      RowRead<LedgerItems> here =
+          read(LedgerItems.class, ledger, StorageKeys.ofItem(ledger, first));
       isDamaged = here.isDamaged();
       found = here.value();
     }
     Optional<LedgerItems> batch = found.filter(items -> items.last() >= sequence);
     if (isDryRun && batch.isEmpty()) {
-      TrimReads.readAhead(source, ledger, sequence);
+      source.scan(
+          new Arc(ledger, ledger.next()),
+          Optional.of(new ArcStorage.RecordKey(ledger, StorageKeys.ofItem(ledger, sequence))),
+          READ_AHEAD_BYTES);
     }
     return reportIfCorrupt(ledger, batch);
   }

@@ -15,6 +15,7 @@ import io.kringle.replication.ledgers.LedgerMessage.ReadLedger;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.OpId;
+import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.requests.LeaderCache;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.replication.requests.OperationServer;
@@ -46,10 +47,10 @@ public final class RingLedgers implements Ledgers {
     this.session = node.world.random().nextLong();
   }
 
-  /** Registers the state machine, the leader and the requests. */
+  /** Registers the leader and the requests. */
   public void register() {
     node.onLeadershipChanged(listeners::onLeadershipChanged);
-    server.groups.subjects.addMachine(LedgerMachine::new);
+    server.groups.subjects.addMender(LedgerMender::mend);
     server.groups.subjects.addDuty(leader -> new LedgerLeader(leader, listeners));
     server.on(LedgerMessage.Add.class, this::add);
     server.on(LedgerMessage.AddAll.class, this::addAll);
@@ -181,7 +182,13 @@ public final class RingLedgers implements Ledgers {
   @Override
   public Optional<Page> readLocal(Id ledger, long after) {
     return server
-        .replica(ledger)
+        .groups
+        .at(ledger)
+        .filter(
+            group ->
+                group.consistency.holds()
+                    || group.leadership().filter(Leadership::isSettled).isPresent())
+        .map(group -> group.replica)
         .filter(here -> !here.marks().isClosed())
         .flatMap(here -> new LedgerReader(here).page(ledger, after));
   }

@@ -48,6 +48,7 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
    *
    * @param after the last key of the previous chunk
    * @param last whether this is the final chunk
+   * @param applied the records may reflect the entries up to this index
    */
   record Chunk(
       long arc,
@@ -57,12 +58,14 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       long indexTerm,
       Optional<String> after,
       List<Item> records,
-      boolean last)
+      boolean last,
+      long applied)
       implements SnapshotMessage {
     public Chunk {
       FieldRanges.sameLineage(generation, term);
       Ranges.notNegative("an index", index);
       Ranges.notNegative("a term", indexTerm);
+      Ranges.notNegative("an applied index", applied);
       records = List.copyOf(records);
     }
   }

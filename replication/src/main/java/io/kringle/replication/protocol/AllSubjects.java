@@ -41,7 +41,7 @@ final class AllSubjects {
     this.collections = new RingCollections(client);
     collections.register();
     this.hints = new HintTree(client);
-    hints.register(recordServer);
+    hints.register();
     this.records =
         new RingRecords(
             client, recordServer, writes, transactions, new WatchClient(client, hints)::open);

@@ -30,6 +30,7 @@ import io.kringle.replication.messages.stored.DiskReport;
 import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Intent;
+import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.Merging;
@@ -40,6 +41,7 @@ import io.kringle.replication.messages.stored.Receipt;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.replication.messages.stored.RestoreMark;
+import io.kringle.replication.messages.stored.RowChange;
 import io.kringle.replication.messages.stored.SpaceCharge;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
@@ -83,7 +85,7 @@ public final class ReplicationWireNumbers {
         .add(115, Configuration.class)
         .addCarried(116, ArcMeta.class)
         .addCarried(117, Entry.Noop.class)
-        .addCarried(118, Entry.Put.class)
+        .addCarried(118, Entry.Rows.class)
         .addCarried(119, Entry.ChangeMembers.class)
         .addCarried(120, Entry.Split.class)
         .add(121, OpId.class)
@@ -96,9 +98,9 @@ public final class ReplicationWireNumbers {
         .add(128, WriteCondition.AtVersion.class)
         .add(129, WriteOutcome.Written.class)
         .add(130, WriteOutcome.Conflict.class)
-        .addCarried(131, Entry.Expire.class)
-        .addCarried(132, Entry.Collect.class)
-        .add(133, Entry.Tombstone.class)
+        .add(131, RowChange.class)
+        .addCarried(132, LargeRecord.class)
+        .addCarried(133, Stored.Value.class)
         .addCarried(134, Entry.Audit.class)
         .addCarried(135, ClientMessage.Locate.class)
         .addCarried(138, ClientMessage.Located.class)
@@ -115,10 +117,8 @@ public final class ReplicationWireNumbers {
         .add(152, RepairMessage.RepairRequest.class)
         .add(153, RepairMessage.RepairReply.class)
         .addCarried(159, DataReply.WriteAllReply.class)
-        .addCarried(161, Entry.AddItems.class)
         .addCarried(165, LedgerHead.class)
         .add(167, Retention.class)
-        .addCarried(169, Entry.KeepItems.class)
         .add(171, RecoveryFence.class)
         .add(172, RecoveryMessage.Survey.class)
         .add(173, RecoveryMessage.SurveyReply.class)
@@ -152,7 +152,7 @@ public final class ReplicationWireNumbers {
         .addCarried(304, Merging.class)
         .addCarried(305, PastMerge.class)
         .addCarried(306, Stored.CollectionItem.class)
-        .addCarried(307, Entry.ChangeCollection.class)
+        .add(307, Entry.Items.class)
         .addCarried(308, ItemCollections.Item.class)
         .addCarried(311, Entry.Tick.class)
         .add(312, Edit.Increment.class)
@@ -167,8 +167,6 @@ public final class ReplicationWireNumbers {
         .addCarried(325, ClientMessage.Restoring.class)
         .add(326, RestorePlan.class)
         .add(327, RestoreMark.class)
-        .addCarried(328, Entry.RestoreRow.class)
-        .addCarried(329, Entry.MarkRestore.class)
         .add(347, LedgerEpochs.class)
         .add(348, LedgerEpochs.Start.class)
         .add(321, Epochs.class)

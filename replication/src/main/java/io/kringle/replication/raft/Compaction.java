@@ -58,7 +58,7 @@ final class Compaction {
   }
 
   private void cut() {
-    long to = Math.min(cutIndex, replica.log.durable());
+    long to = Math.min(cutIndex, Math.min(replica.log.durable(), replica.writeBack.written()));
     if (to > replica.log.base()) {
       replica.log.compactTo(to);
       replica.metaChanged();

@@ -21,12 +21,6 @@ import org.slf4j.Logger;
 public final class Follower {
   private static final Logger LOG = Logs.get(Follower.class);
 
-  /**
-   * A follower whose reads are slow acknowledges at most this many entries beyond its commit index.
-   * The leader then stops sending, so the log cannot grow without bound.
-   */
-  static final int MAX_LAG = 8_192;
-
   private final Replica replica;
   private final RoleTransitions roles;
   private final LogApplier applier;
@@ -34,9 +28,6 @@ public final class Follower {
 
   /** The log matches the leader's up to this index, in this term. */
   private long verified;
-
-  /** The leader of this term has committed the log up to this index, which is verified. */
-  private long committed;
 
   private long round;
   private boolean replyDue;
@@ -59,7 +50,7 @@ public final class Follower {
   /** Resets the state of the previous term, as the new leader may have another log. */
   public void forgetTerm() {
     verified = 0;
-    committed = 0;
+
     round = 0;
     replica.lease.termEnded();
     replyDue = false;
@@ -100,25 +91,8 @@ public final class Follower {
     round = Math.max(round, append.round());
     replyDue = true;
     consistency.committed(append.commit());
-    committed = Math.max(committed, Math.min(append.commit(), verified));
-    applier.commitLoaded(committed);
+    applier.commitTo(Math.min(append.commit(), verified));
     saved();
-  }
-
-  private boolean isBehind() {
-    return committed > replica.commit() && !replica.isInstalling();
-  }
-
-  /** Continues to commit after a load, and tells the leader what that has changed for it. */
-  public void loaded() {
-    if (isBehind()) {
-      long before = acknowledgeable();
-      applier.commitLoaded(committed);
-      replyDue |= !isBehind() || acknowledgeable() > before;
-      if (replica.isAlive()) {
-        saved();
-      }
-    }
   }
 
   /** Follows a leader of this term or a later one; otherwise replies with this term. */
@@ -248,7 +222,7 @@ public final class Follower {
   public void saved() {
     if (replyDue && verified <= replica.log.durable() && replica.leader().isPresent()) {
       replyDue = false;
-      reply(replica.leader().get(), true, acknowledgeable(), round);
+      reply(replica.leader().get(), true, verified, round);
     }
   }
 
@@ -257,10 +231,6 @@ public final class Follower {
     if (replica.node.pressure.level().isBelow(reported)) {
       spaceChanged();
     }
-  }
-
-  private long acknowledgeable() {
-    return isBehind() ? Math.min(verified, replica.commit() + MAX_LAG) : verified;
   }
 
   /** Tells the leader that the space level has changed. */

@@ -160,13 +160,11 @@ public final class Leadership {
   /** Commits what a majority has, by an entry of this term (Raft, section 5.4.2); serves reads. */
   public void advance() {
     long candidate = members.agreed(progress -> progress.match, replica.log.durable());
-    if (candidate > replica.commit()
-        && replica.log.termAt(candidate) == replica.term()
-        && replica.loader.loadedUpTo() > replica.commit()) {
+    if (candidate > replica.commit() && replica.log.termAt(candidate) == replica.term()) {
       boolean settled = isSettled();
       busySince = node.world.now();
       members.reached(candidate);
-      applier.commitLoaded(candidate);
+      applier.commitTo(candidate);
       scheduleLazySend();
       if (!over && !settled && isSettled()) {
         settledAt = node.world.now();
@@ -186,14 +184,6 @@ public final class Leadership {
       lease.onReply();
       long confirmed = members.agreed(progress -> progress.ackedRound, reads.round());
       reads.serve(confirmed, replica.applied());
-    }
-  }
-
-  /** Continues to commit after a load. */
-  public void loaded() {
-    advance();
-    if (!over && replica.isAlive()) {
-      replica.touch();
     }
   }
 

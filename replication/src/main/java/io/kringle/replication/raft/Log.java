@@ -23,6 +23,9 @@ public final class Log {
   /** The target size of the cache, which shrinks when it reaches twice this size. */
   private static final int CACHE_BYTES = 256 * 1024;
 
+  /** Beyond this size, unapplied entries leave the cache too, and applying them may block. */
+  private static final int MAX_UNAPPLIED_BYTES = 32 << 20;
+
   private final long arc;
   private final ArcStorage storage;
   private final Codec codec;
@@ -45,6 +48,7 @@ public final class Log {
   private long saved;
 
   private long durable;
+  private long applied;
   private long truncations;
   private long written;
 
@@ -75,7 +79,8 @@ public final class Log {
   }
 
   /** Reloads the log from storage, where everything is durable. */
-  public void recover() {
+  public void recover(long appliedIndex) {
+    applied = appliedIndex;
     while (true) {
       List<ArcStorage.LogEntry> read = storage.log(arc, last() + 1, Long.MAX_VALUE, CACHE_BYTES);
       for (ArcStorage.LogEntry each : read) {
@@ -87,6 +92,7 @@ public final class Log {
                   + each.index());
         }
         add(decode(each.entry()), each.entry());
+        slot(last()).entry = null;
       }
       if (read.isEmpty()) {
         return;
@@ -153,6 +159,7 @@ public final class Log {
 
   /** Releases the decoded form of an applied entry. */
   void applied(long index) {
+    applied = index;
     if (index >= cachedFrom) {
       slot(index).entry = null;
     }
@@ -188,18 +195,21 @@ public final class Log {
     slots.add(new Slot(entry, bytes));
     written += bytes.size();
     cachedBytes += bytes.size();
-    if (cachedBytes > 2 * CACHE_BYTES) {
-      shrink();
-    }
+    shrink();
   }
 
   long written() {
     return written;
   }
 
-  private void shrink() {
+  /** Drops the oldest durable entries from a cache that has grown too large. */
+  void shrink() {
+    if (cachedBytes <= 2 * CACHE_BYTES) {
+      return;
+    }
     int drop = 0;
-    while (cachedBytes > CACHE_BYTES && cachedFrom + drop <= durable) {
+    while (cachedFrom + drop <= durable
+        && cachedBytes > (cachedFrom + drop <= applied ? CACHE_BYTES : MAX_UNAPPLIED_BYTES)) {
       cachedBytes -= slots.get(drop++).bytes.size();
     }
     slots.subList(0, drop).clear();

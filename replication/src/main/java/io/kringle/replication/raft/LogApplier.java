@@ -8,30 +8,33 @@ import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.PastSplit;
+import io.kringle.ring.Arc;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Passes committed entries to the state machines, in log order. Changes of members and range take
- * effect here.
+ * Stores the rows of committed entries, in log order. Changes of members and range take effect
+ * here.
  *
  * <p>Invariants: applied ≤ commit, and both only grow, except when a snapshot begins.
  */
 public final class LogApplier {
+  private static final int BATCH_BYTES = 1 << 20;
+
   private final Replica replica;
   private final ReplicationContext node;
-  private final AppliedState state;
+
   private final Listener listener;
   final Compaction compaction;
   private final LogTrimmer trimmer;
 
-  /** The half whose entries are skipped up to its split; set only during that catch-up. */
+  /** The half that its split discards; set only during that catch-up. */
   private Optional<DamagedSplitHalf> lost = Optional.empty();
 
   /** Receives the effects of applied entries. */
   public interface Listener {
-    void applied(Effects effects);
+    void applied();
 
     /** Called when all replicas must be compared as of this entry. */
     void auditBegun(Entry.Audit audit);
@@ -55,7 +58,7 @@ public final class LogApplier {
   public LogApplier(Replica replica, Listener listener) {
     this.replica = replica;
     this.node = replica.node;
-    this.state = replica.state;
+
     this.listener = listener;
     this.compaction = new Compaction(replica, listener::needed);
     this.trimmer = new LogTrimmer(replica);
@@ -73,20 +76,6 @@ public final class LogApplier {
     }
   }
 
-  /**
-   * Commits towards {@code index}, which the arc has committed, as far as the records of the
-   * entries are in memory. The replica's owner hears when more of them are.
-   */
-  void commitLoaded(long index) {
-    while (replica.isAlive() && !replica.isInstalling() && index > replica.commit()) {
-      long loaded = Math.min(index, replica.loader.loadedUpTo());
-      if (loaded <= replica.commit()) {
-        return;
-      }
-      commitTo(loaded);
-    }
-  }
-
   /** Applies those of the arc's committed splits that the local log contains. */
   public void applyKnown(List<PastSplit> splits) {
     splits.forEach(split -> applyKnown(split.index(), split.term()));
@@ -99,7 +88,7 @@ public final class LogApplier {
     }
   }
 
-  /** Resumes applying, and skips the half that a split will remove. */
+  /** Resumes applying, and discards the half that a split will remove. */
   public void resumeWithout(DamagedSplitHalf half) {
     lost = Optional.of(half);
     applyCommitted();
@@ -108,79 +97,70 @@ public final class LogApplier {
 
   /** Applies the committed entries; also resumes after a repair. */
   public void applyCommitted() {
-    Effects effects = new Effects(compaction::applied);
-    boolean isValid = true;
-    while (isValid
-        && replica.isAlive()
-        && !replica.isRepairing()
-        && replica.applied() < replica.commit()) {
-      long index = replica.applied() + 1;
-      Entry entry = replica.log.entry(index);
-      if (entry.startsBatch()) {
-        drain(effects);
-      }
-      isValid = apply(index, entry, effects);
-      if (entry.isChange() || entry instanceof Entry.Audit) {
-        drain(effects);
-      }
-      if (entry instanceof Entry.CommitMerge && isValid && replica.isAlive()) {
-        // Waiting callers get their replies before the arc ends.
-        listener.applied(effects);
-        effects = new Effects(compaction::applied);
-      }
-      if (isValid && replica.isAlive()) {
-        replica.applied(index);
-        node.counters.applied++;
-        replica.clock.applied(entry.time());
-        trimmer.applied(index, entry);
-        applied(index, entry);
+    while (replica.isAlive() && !replica.isRepairing() && replica.applied() < replica.commit()) {
+      Entry entry = replica.log.entry(replica.applied() + 1);
+      if (entry instanceof Entry.Rows rows) {
+        store(rows);
+      } else {
+        apply(entry);
       }
     }
     if (replica.isAlive()) {
-      drain(effects);
-    }
-    if (replica.isAlive()) {
-      listener.applied(effects);
+      listener.applied();
+      replica.log.shrink();
       compaction.run();
     }
   }
 
-  /** Applies an entry to the records; returns false if one is corrupt. */
-  private boolean apply(long index, Entry entry, Effects effects) {
-    if (lost.filter(half -> index < half.split() && half.has(entry)).isPresent()) {
-      return true;
+  /** Stores the rows of an entry and of those that follow it. A failure stops the replica. */
+  private void store(Entry.Rows entry) {
+    ArcStorage.Batch batch = node.storage.batch();
+    long first = replica.applied() + 1;
+    Arc range = replica.range();
+    int bytes = 0;
+    Entry next = entry;
+    while (next instanceof Entry.Rows rows) {
+      long index = advance(rows);
+      int added = rows.writeTo(batch, node.codec, range, index);
+      compaction.applied(added);
+      bytes += added;
+      if (rows.marks().isPresent()) {
+        replica.mark(rows.marks().get());
+      }
+      node.rowsApplied(range, index, rows);
+      next = index < replica.commit() && bytes < BATCH_BYTES ? replica.log.entry(index + 1) : null;
     }
-    boolean isIntact = state.apply(index, entry, replica.range(), effects);
-    if (state.pollMarksChanged()) {
-      replica.metaChanged();
-    }
-    if (!isIntact) {
-      replica.damaged(entry.targetId().orElseThrow());
-    }
-    return isIntact;
+    replica.writeBack.store(batch, first, replica.applied());
   }
 
-  /** Stores the applied changes. A failure stops the replica, as it would apply over a gap. */
-  private void drain(Effects effects) {
-    if (!state.rows.isEmpty()) {
-      ArcStorage.Batch batch = node.storage.batch();
-      state.drain(batch, replica.range(), effects);
-      node.storage.commitReplayable(batch, replica::checked);
+  private void apply(Entry entry) {
+    if (entry instanceof Entry.CommitMerge) {
+      // Waiting callers get their replies before the arc ends.
+      listener.applied();
+    }
+    if (replica.isAlive()) {
+      long index = advance(entry);
+      if (entry.isChange()) {
+        changed(index, entry);
+      } else if (entry instanceof Entry.Audit audit) {
+        listener.auditBegun(audit);
+      }
     }
   }
 
-  private void applied(long index, Entry entry) {
-    if (entry.isChange()) {
-      changed(index, entry);
-    } else if (entry instanceof Entry.Audit audit) {
-      listener.auditBegun(audit);
-    }
+  private long advance(Entry entry) {
+    long index = replica.applied() + 1;
+    replica.applied(index);
+    node.counters.applied++;
+    replica.clock.applied(entry.time());
+    trimmer.applied(index, entry);
+    return index;
   }
 
   private void changed(long index, Entry entry) {
     Configuration before = replica.configurations.applied();
     replica.configurations.applied(index);
-    replica.metaChanged();
+    replica.writeBack.checkpoint();
     if (entry instanceof Entry.Split split) {
       split(index, split, before);
     } else if (entry instanceof Entry.CommitMerge merge) {
@@ -206,7 +186,7 @@ public final class LogApplier {
     ArcMeta half =
         isLost
             ? ArcMeta.awaitingSnapshot(other, split.term())
-            : ArcMeta.startingAt(other, split.term(), index, state.marks(), replica.clock.now());
+            : ArcMeta.startingAt(other, split.term(), index, replica.marks(), replica.clock.now());
     replica.splits.add(new PastSplit(index, split.term(), half.configuration()));
     ArcStorage.Batch batch = node.storage.batch();
     Consumer<Result<Void>> saved = replica.save(batch);

@@ -68,7 +68,7 @@ final class LogTrimmer {
       target = Math.max(target, lastDelete);
     }
     target = Math.min(target, members.map(this::minReplicatedIndex).orElse(Long.MAX_VALUE));
-    target = Math.min(target, replica.log.durable());
+    target = Math.min(target, Math.min(replica.log.durable(), replica.writeBack.written()));
     if (target > replica.log.base()) {
       replica.log.compactTo(target);
       replica.metaChanged();

@@ -2,9 +2,9 @@ package io.kringle.replication.raft;
 
 /**
  * Tracks whether a replica's key-value records form a consistent state. After a restart, snapshot
- * or repair they may reflect entries that are not applied yet, and lack tombstones that a later
- * entry collected. While the log is replayed, some records have states that never existed. They are
- * consistent once everything that was committed at the start is applied.
+ * or repair they may reflect entries that are not applied yet. The replay of the log then takes
+ * some of them back in time, and may part a record from its value. They are consistent once
+ * everything that was committed at the start is applied.
  *
  * <p>A leader that has committed an entry of its own term has committed all earlier ones (Ongaro,
  * Ousterhout 2014, section 8), so its commit index suffices.
@@ -38,6 +38,6 @@ public final class RecordConsistency {
   }
 
   public boolean holds() {
-    return replica.applied() >= from;
+    return replica.hasAllRecords() && replica.applied() >= Math.max(from, replica.copied());
   }
 }

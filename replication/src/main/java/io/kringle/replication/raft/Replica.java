@@ -22,9 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /**
  * Holds the state of one Raft server (Ongaro, Ousterhout 2014, figure 2) and its records. It makes
@@ -34,6 +31,8 @@ import java.util.stream.Stream;
  * first two only grow, except when a snapshot begins; a committed entry is never truncated.
  */
 public final class Replica implements Journal.Writer {
+  private static final Runnable NO_DRAFT = () -> {};
+
   public final ReplicationContext node;
   public final long arc;
   public final Log log;
@@ -41,8 +40,8 @@ public final class Replica implements Journal.Writer {
   public final PastSplits splits;
   public final ArcClock clock;
   final LeaseGrant lease;
-  public final AppliedState state;
-  final EntryLoader loader;
+  final WriteBack writeBack;
+
   private final StorageListener owner;
   private final List<Runnable> whenSaved = new ArrayList<>();
   private long term;
@@ -50,6 +49,9 @@ public final class Replica implements Journal.Writer {
   private Optional<Peer> leader = Optional.empty();
   private long commit;
   private long applied;
+  private ArcMarks marks;
+  private long copied;
+  private Runnable draft = NO_DRAFT;
   private boolean installing;
   private Optional<String> cursor;
   private boolean repairing;
@@ -61,9 +63,6 @@ public final class Replica implements Journal.Writer {
   public interface StorageListener {
     void saved();
 
-    /** Called when the records of further entries are in memory, so that they can be committed. */
-    void loaded();
-
     /** Called when this turn's changes have been submitted to the disk. */
     void turnEnded();
 
@@ -74,12 +73,7 @@ public final class Replica implements Journal.Writer {
     void damaged(Arc part);
   }
 
-  public Replica(
-      ReplicationContext node,
-      long arc,
-      ArcMeta meta,
-      StorageListener owner,
-      List<Function<AppliedState, StateMachine>> machines) {
+  public Replica(ReplicationContext node, long arc, ArcMeta meta, StorageListener owner) {
     this.node = node;
     this.arc = arc;
     this.owner = owner;
@@ -88,8 +82,9 @@ public final class Replica implements Journal.Writer {
     this.splits = new PastSplits(meta.splits());
     this.clock = new ArcClock(node.world, meta.time());
     this.lease = new LeaseGrant(node.world);
-    this.state = new AppliedState(node.storage, node.codec, meta.marks(), machines);
-    this.loader = new EntryLoader(this, owner::loaded);
+    this.marks = meta.marks();
+    this.copied = meta.copied();
+    this.writeBack = new WriteBack(this);
     this.term = RecoveryFence.termWithin(meta.configuration().generation(), meta.term());
     this.vote = meta.vote();
     this.commit = meta.applied();
@@ -99,7 +94,7 @@ public final class Replica implements Journal.Writer {
   }
 
   public void recover() {
-    log.recover();
+    log.recover(applied);
     for (long index = applied + 1; index <= log.last(); index++) {
       configurations.appended(index, log.entry(index));
     }
@@ -115,12 +110,13 @@ public final class Replica implements Journal.Writer {
         vote,
         log.base(),
         log.baseTerm(),
-        applied,
+        writeBack.written(),
         installing,
         cursor,
         splits.all(),
-        state.marks(),
-        clock.checkpoint());
+        marks,
+        clock.checkpoint(),
+        copied);
   }
 
   /** Returns the applied range, so that all replicas switch ranges at the same entry. */
@@ -181,12 +177,29 @@ public final class Replica implements Journal.Writer {
   /** Persists the exact time before the node stops. */
   public void saveClock() {
     clock.stopping();
-    metaChanged();
+    writeBack.checkpoint();
   }
 
   // The log.
 
+  /**
+   * Sets the action that appends the entry which the leader is still filling. It runs before any
+   * other entry is appended, and at the end of the turn.
+   */
+  public void draft(Runnable append) {
+    draft = append;
+    touch();
+  }
+
+  @Override
+  public void appendDraft() {
+    Runnable due = draft;
+    draft = NO_DRAFT;
+    due.run();
+  }
+
   public void append(Entry entry, Bytes bytes) {
+    appendDraft();
     log.add(entry, bytes);
     configurations.appended(log.last(), entry);
     touch();
@@ -206,7 +219,7 @@ public final class Replica implements Journal.Writer {
     }
     log.truncateFrom(index);
     configurations.truncatedFrom(index);
-    loader.truncatedFrom(index);
+
     touch();
   }
 
@@ -216,11 +229,6 @@ public final class Replica implements Journal.Writer {
 
   public long applied() {
     return applied;
-  }
-
-  /** Returns the entries of the log that are not applied yet. */
-  public Stream<Entry> unapplied() {
-    return LongStream.rangeClosed(applied + 1, log.last()).mapToObj(log::entry);
   }
 
   void committed(long index) {
@@ -272,7 +280,21 @@ public final class Replica implements Journal.Writer {
   // The records.
 
   public ArcMarks marks() {
-    return state.marks();
+    return marks;
+  }
+
+  void mark(ArcMarks applied) {
+    marks = applied;
+    metaChanged();
+  }
+
+  /** Returns the last entry that records from another replica may reflect. */
+  public long copied() {
+    return copied;
+  }
+
+  public void copiedAt(long index) {
+    copied = Math.max(copied, index);
   }
 
   /** Whether no record follows a chunk of a scan. */
@@ -309,11 +331,13 @@ public final class Replica implements Journal.Writer {
     cursor = Optional.empty();
     offer.splits().forEach(splits::add);
     log.reset(offer.index(), offer.indexTerm());
-    loader.truncatedFrom(1);
+
     configurations.reset(offer.index(), offer.configuration());
     applied = offer.index();
     commit = offer.index();
-    state.reset(offer.marks());
+    marks = offer.marks();
+    copied = 0;
+    writeBack.checkpoint();
   }
 
   public void installedTo(String key) {
@@ -386,6 +410,11 @@ public final class Replica implements Journal.Writer {
   }
 
   @Override
+  public boolean awaitsRows() {
+    return writeBack.isCheckpointDue();
+  }
+
+  @Override
   public boolean hasUnsaved() {
     return metaChanged || !log.isSaved() || !whenSaved.isEmpty();
   }
@@ -395,6 +424,7 @@ public final class Replica implements Journal.Writer {
     if (metaChanged) {
       batch.putMeta(arc, Bytes.of(node.codec.encode(meta())));
       metaChanged = false;
+      writeBack.saved();
     }
     log.save(batch);
     Log.SavePoint mark = log.savePoint();
@@ -429,8 +459,7 @@ public final class Replica implements Journal.Writer {
 
   @Override
   public void turnEnded() {
-    // Loads what the new entries will read while they are replicated.
-    loader.loadedUpTo();
+
     owner.turnEnded();
   }
 

@@ -121,7 +121,7 @@ public final class KeyWalk {
     if (records == limit) {
       return false;
     }
-    Optional<StoredState> state = RecordMachine.of(replica).read(reader, id, key);
+    Optional<StoredState> state = RecordRows.read(replica, reader, id, key);
     if (state.isEmpty()) {
       damaged = Optional.of(id);
       return false;

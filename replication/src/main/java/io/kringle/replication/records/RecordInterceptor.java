@@ -5,7 +5,7 @@ import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.records.RecordMessage.WriteRequest;
 
-/** Lets a transaction or a backup delay or reject writes of records at the Raft leader. */
+/** Lets transactions and updates delay or reject writes of records at the Raft leader. */
 public interface RecordInterceptor {
   /** Returns true if it takes over a write that is about to be proposed, to answer or retry it. */
   boolean intercepts(Attempt write);

@@ -1,20 +1,20 @@
 package io.kringle.replication.records;
 
 import io.kringle.Names;
-import io.kringle.replication.Reads;
+import io.kringle.replication.Edit;
 import io.kringle.replication.Records;
 import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.DecodedRow;
 import io.kringle.replication.arcs.leader.LeaderDuty;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.StoredState;
-import io.kringle.replication.raft.Effects;
 import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.raft.WriteBuffer;
 import io.kringle.ring.Id;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Serves reads and writes of key-value records at the Raft leader, and expires them. */
@@ -22,33 +22,56 @@ public final class RecordLeader implements LeaderDuty {
   public final RecordReader reader;
 
   private final ArcLeader leader;
-  private final List<RecordInterceptor> interceptors = new ArrayList<>();
-  private final HeldRequests held;
+
+  public final HeldRequests held;
   private final RecordWriter writer;
   private final ExpiryQueue expiry;
   private final AlarmQueue alarms;
   private final TombstoneCollector tombstones;
+  RecordInterceptor interceptor = write -> false;
+  private boolean interceptsAll;
+  private BooleanSupplier isPaused = () -> false;
 
   RecordLeader(ArcLeader leader, Records.AlarmListener alarmListener) {
     Replica replica = leader.replica;
     this.leader = leader;
     this.held = new HeldRequests(replica.node.world, replica.node.callers);
-    this.writer = new RecordWriter(leader, held, interceptors);
-    this.reader = new RecordReader(leader, held, interceptors);
-    this.expiry = new ExpiryQueue(replica, leader.leadership);
+    this.writer = new RecordWriter(leader, this);
+    this.reader = new RecordReader(leader, this);
+    this.expiry = new ExpiryQueue(leader);
     this.alarms = new AlarmQueue(replica, leader.leadership, alarmListener);
-    this.tombstones = new TombstoneCollector(replica);
+    this.tombstones = new TombstoneCollector(leader);
   }
 
-  /** Adds an interceptor, which sees each write before those that were added earlier. */
-  public void intercept(RecordInterceptor interceptor) {
-    interceptors.add(0, interceptor);
+  /** Sets the interceptor of the writes of transactions and updates. */
+  public void intercept(RecordInterceptor ofTransactions) {
+    interceptor = ofTransactions;
+  }
+
+  /** Sets whether the interceptor sees plain writes too, because it has reserved a key. */
+  public void interceptAll(boolean isReserved) {
+    interceptsAll = isReserved;
+  }
+
+  boolean intercepts(RecordMessage.WriteRequest request) {
+    return interceptsAll
+        || request.update().isPresent()
+        || request.turn() != 0
+        || request.write().is(Edit.Prepare.class);
+  }
+
+  /** Rejects the commits of transactions and the changes of attachments while a condition holds. */
+  public void pauseDecisionsWhile(BooleanSupplier condition) {
+    isPaused = condition;
+  }
+
+  public boolean areDecisionsPaused() {
+    return isPaused.getAsBoolean();
   }
 
   /** Admits a write to the key with this id, and replies when its entry is applied. */
   public void write(Id id, RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> done) {
-    Runnable write = () -> writer.write(id, request, done);
-    leader.inOrder(id, request.bytes(), Reads.record(id, request.key()), write, done);
+    writer.write(id, request, done);
   }
 
   /** Reads a record, linearizably. */
@@ -59,7 +82,11 @@ public final class RecordLeader implements LeaderDuty {
     ReadQueue.Read checked =
         read.key().startsWith(Names.INTERNAL) ? request : leader.unlessClosed(request);
     leader.inOrder(
-        id, read.bytes(), Reads.record(id, read.key()), () -> leader.confirm(checked, done), done);
+        id,
+        read.bytes(),
+        RecordRows.reads(leader.replica.node.codec, id, read.key()),
+        () -> leader.confirm(checked, done),
+        done);
   }
 
   void readAttached(RecordMessage.ReadAttached read, Consumer<ClientMessage.Reply> done) {
@@ -68,7 +95,7 @@ public final class RecordLeader implements LeaderDuty {
     leader.inOrder(
         id,
         read.key().length(),
-        Reads.record(id, read.key()),
+        RecordRows.reads(leader.replica.node.codec, id, read.key()),
         () -> leader.confirm(request, done),
         done);
   }
@@ -84,16 +111,24 @@ public final class RecordLeader implements LeaderDuty {
   }
 
   @Override
-  public void applied(Effects effects) {
-    List<RecordMachine.Touched> changed = effects.of(RecordMachine.Touched.class);
-    for (RecordMachine.Touched touched : changed) {
-      expiry.update(touched.key(), touched.state());
-      alarms.update(touched.key(), touched.state());
-    }
+  public void applied(List<DecodedRow> rows) {
+    track(rows);
     // Before the replies, which may let a local transaction prepare the key again.
-    for (RecordMachine.Touched touched : changed) {
-      if (!held.isEmpty() && touched.state().intent().isEmpty()) {
-        held.release(touched.key());
+    for (int i = 0; i < rows.size() && !held.isEmpty(); i++) {
+      if (LargeRecord.stateOf(rows.get(i).value())
+          .filter(state -> state.intent().isEmpty())
+          .isPresent()) {
+        held.release(rows.get(i).key());
+      }
+    }
+  }
+
+  private void track(List<DecodedRow> rows) {
+    for (int i = 0; i < rows.size(); i++) {
+      StoredState state = LargeRecord.stateOf(rows.get(i).value()).orElse(null);
+      if (state != null) {
+        expiry.update(rows.get(i).key(), state);
+        alarms.update(rows.get(i).key(), state);
       }
     }
   }
@@ -118,13 +153,8 @@ public final class RecordLeader implements LeaderDuty {
   }
 
   @Override
-  public void sweep(List<WriteBuffer.Row> rows) {
-    for (WriteBuffer.Row row : rows) {
-      if (row.value() instanceof StoredState state) {
-        expiry.update(row.key(), state);
-        alarms.update(row.key(), state);
-      }
-    }
+  public void sweep(List<DecodedRow> rows) {
+    track(rows);
     tombstones.collect(rows);
   }
 

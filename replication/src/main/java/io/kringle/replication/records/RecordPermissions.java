@@ -53,7 +53,7 @@ public final class RecordPermissions {
   }
 
   /** Whoever can write Kringle's own records can create an access token. */
-  private static Requirement write(WriteRequest request) {
+  public static Requirement write(WriteRequest request) {
     Requirement write =
         Requirement.rule(
                 "for keys outside " + Names.INTERNAL, sender -> !request.write().isInternal())

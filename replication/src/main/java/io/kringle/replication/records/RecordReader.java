@@ -8,7 +8,6 @@ import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply;
-import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
@@ -32,15 +31,14 @@ public final class RecordReader {
 
   private final Replica replica;
   private final ArcLeader leader;
-  private final List<RecordInterceptor> interceptors;
-  private final HeldRequests held;
+  private final RecordLeader records;
+
   private long waitingPageBytes;
 
-  RecordReader(ArcLeader leader, HeldRequests held, List<RecordInterceptor> interceptors) {
+  RecordReader(ArcLeader leader, RecordLeader records) {
     this.replica = leader.replica;
     this.leader = leader;
-    this.interceptors = interceptors;
-    this.held = held;
+    this.records = records;
   }
 
   void read(Id id, String key, Consumer<Reply> done) {
@@ -83,7 +81,7 @@ public final class RecordReader {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return Optional.empty();
     }
-    Optional<StoredState> state = RecordMachine.of(replica).read(id, key);
+    Optional<StoredState> state = RecordRows.read(replica, id, key);
     if (state.isEmpty()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       replica.damaged(id);
@@ -97,12 +95,12 @@ public final class RecordReader {
       return;
     }
     if (state.intent().isPresent()) {
-      interceptors.forEach(each -> each.blocked(key, state));
+      records.interceptor.blocked(key, state);
       Runnable retry =
           isAfterLog
               ? () -> readAfterLog(id, key, until, done)
               : () -> read(id, key, until, false, done);
-      held.hold(key, key.length(), until, retry, done);
+      records.held.hold(key, key.length(), until, retry, done);
     } else if (state.isExpired(replica.clock.now())) {
       expireFirst(List.of(key), reply -> read(id, key, until, isAfterLog, reply), done);
     } else {
@@ -117,7 +115,7 @@ public final class RecordReader {
       for (String key : keys.values()) {
         // A stored record is larger than its value.
         if (bytes <= 2L * ReadReplies.MAX_BYTES) {
-          bytes += from.record(Id.ofKey(key), key).map(Bytes::size).orElse(0);
+          bytes += RecordRows.load(replica.node.codec, from, Id.ofKey(key), key);
         }
       }
     };
@@ -145,7 +143,7 @@ public final class RecordReader {
       if (!replica.range().contains(id)) {
         continue;
       }
-      Optional<StoredState> state = RecordMachine.of(replica).read(id, each.getValue());
+      Optional<StoredState> state = RecordRows.read(replica, id, each.getValue());
       if (state.flatMap(StoredState::intent).isPresent()) {
         locked.add(each.getKey());
         continue;
@@ -215,9 +213,9 @@ public final class RecordReader {
   /** Commits the expiry before replying, or another leader might still return the record. */
   private void expireFirst(List<String> keys, ReadQueue.Read request, Consumer<Reply> done) {
     if (leader.leadership.mayPropose()) {
-      for (String key : keys) {
-        replica.append(new Entry.Expire(replica.term(), key, replica.clock.now()));
-      }
+      keys.forEach(key -> ExpiryQueue.expire(leader, key));
+    }
+    if (leader.leadership.mayPropose()) {
       leader.readAfterLog(request, done);
     } else {
       done.accept(ClientMessage.NotLeader.UNKNOWN);

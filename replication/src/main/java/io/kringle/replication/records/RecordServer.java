@@ -11,26 +11,25 @@ import io.kringle.replication.messages.ClientMessage.NotLeader;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply.ReadReply;
 import io.kringle.replication.messages.DataReply.WriteAllReply;
+import io.kringle.replication.messages.stored.RowChange;
 import io.kringle.replication.records.RecordMessage.ReadAll;
 import io.kringle.replication.records.RecordMessage.ReadStale;
 import io.kringle.replication.records.RecordMessage.ScanRequest;
 import io.kringle.replication.records.RecordMessage.WriteRequest;
 import io.kringle.replication.requests.OperationServer;
 import io.kringle.ring.Id;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /** Registers key-value records with this node's Raft groups, and receives requests for them. */
 public final class RecordServer {
   private final ReplicationContext node;
   private final OperationServer server;
   private final RaftGroups groups;
-  private final List<RecordMachine.Listener> listeners = new ArrayList<>();
 
   Records.AlarmListener alarmListener = (key, done) -> done.run();
 
@@ -40,9 +39,9 @@ public final class RecordServer {
     this.groups = server.groups;
   }
 
-  /** Registers the state machine, the leader and the requests. */
+  /** Registers the leader and the requests. */
   public void register() {
-    groups.subjects.addMachine(state -> new RecordMachine(state, listeners));
+
     groups.subjects.addDuty(
         leader -> new RecordLeader(leader, (key, done) -> alarmListener.onAlarm(key, done)));
     server.onLeader(
@@ -63,9 +62,16 @@ public final class RecordServer {
     server.on(RecordMessage.WriteAll.class, this::writeAll);
   }
 
-  /** Adds a listener for the records that any local replica changes. */
-  public void listen(RecordMachine.Listener listener) {
-    listeners.add(listener);
+  /** Adds a listener for the intents that any local replica changes, with the arc's time. */
+  public void onIntent(ObjLongConsumer<RowChange> listener) {
+    node.onRowsApplied(
+        (range, index, entry) -> {
+          for (int i = 0; i < entry.rows().size(); i++) {
+            if (entry.rows().get(i).has(RowChange.LOCKED | RowChange.UNLOCKED)) {
+              listener.accept(entry.rows().get(i), entry.time());
+            }
+          }
+        });
   }
 
   private void write(WriteRequest write, Consumer<Reply> reply) {
@@ -97,13 +103,23 @@ public final class RecordServer {
    * Drops leader hints, as the caller must look up several leaders. The reply has no room for the
    * records that the conflicts of updates bring.
    */
-  private void writeAll(RecordMessage.WriteAll all, Consumer<Reply> reply) {
+  private void writeLoaded(RecordMessage.WriteAll all, Consumer<Reply> reply) {
     Callbacks.gather(
         all.writes(),
         (WriteRequest write, Consumer<Reply> done) -> write(write.withoutUpdate(), done),
         each ->
             reply.accept(
                 new WriteAllReply(each.stream().map(RecordServer::withoutHints).toList())));
+  }
+
+  /** Loads all records first, so that the writes of each arc share an entry. */
+  private void writeAll(RecordMessage.WriteAll all, Consumer<Reply> reply) {
+    Reads rows =
+        from -> all.writes().forEach(write -> from.record(Id.ofKey(write.key()), write.key()));
+    int bytes = all.writes().stream().mapToInt(WriteRequest::bytes).sum();
+    if (!node.waiting.inAnyOrder(bytes, rows, () -> writeLoaded(all, reply))) {
+      writeLoaded(all, reply);
+    }
   }
 
   private static MutationReply withoutHints(Reply reply) {
@@ -126,7 +142,7 @@ public final class RecordServer {
     Id id = Id.ofKey(key);
     Runnable read = () -> done.accept(stored(id, key));
     if (groups.at(id).isEmpty()
-        || !node.waiting.inOrder(id, key.length(), Reads.record(id, key), read)) {
+        || !node.waiting.inOrder(id, key.length(), RecordRows.reads(node.codec, id, key), read)) {
       done.accept(Optional.empty());
     }
   }
@@ -137,9 +153,6 @@ public final class RecordServer {
         .filter(group -> group.consistency.holds() && !group.replica.marks().isClosed())
         .map(group -> group.replica)
         .flatMap(
-            here ->
-                RecordMachine.of(here)
-                    .read(id, key)
-                    .map(state -> state.versioned(here.clock.now())));
+            here -> RecordRows.read(here, id, key).map(state -> state.versioned(here.clock.now())));
   }
 }

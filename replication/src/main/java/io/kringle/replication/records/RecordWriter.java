@@ -5,22 +5,19 @@ import io.kringle.replication.Edit;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.Overlay;
 import io.kringle.replication.arcs.leader.Proposals;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
-import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.FieldRanges;
-import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.RecordMessage.WriteRequest;
 import io.kringle.ring.Id;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Proposes the writes of records at the leader, and holds those that must wait for a transaction. A
+ * Decides the writes of records at the leader, and holds those that must wait for a transaction. A
  * prepare fails instead of waiting, so transactions cannot deadlock. The exception is an
  * unconditional prepare of a primary, whose transaction has no intent yet.
  */
@@ -28,65 +25,49 @@ public final class RecordWriter {
   private final ArcLeader leader;
   private final Replica replica;
   private final Proposals proposals;
-  private final HeldRequests held;
-  private final List<RecordInterceptor> interceptors;
 
-  RecordWriter(ArcLeader leader, HeldRequests held, List<RecordInterceptor> interceptors) {
+  private final RecordLeader records;
+
+  RecordWriter(ArcLeader leader, RecordLeader records) {
     this.leader = leader;
     this.replica = leader.replica;
     this.proposals = leader.proposals;
-    this.held = held;
-    this.interceptors = interceptors;
-  }
-
-  /**
-   * Appends a write, unless it is pending here or its record remembers it. No other duplicate is
-   * possible, as no write is admitted before this term's first entry is applied.
-   */
-  private void append(Id id, WriteRequest request, Consumer<ClientMessage.Reply> done) {
-    if (proposals.takeOver(request.op(), Entry.Put.class, id, done)) {
-      return;
-    }
-    if (proposals.isTooLarge(FieldRanges.bytes(request.write()))) {
-      done.accept(ClientMessage.NotLeader.UNKNOWN);
-      return;
-    }
-    Optional<StoredState> known = RecordMachine.of(replica).readAhead(id, request.write().key());
-    if (known.isEmpty()) {
-      replica.damaged(id);
-      done.accept(ClientMessage.NotLeader.UNKNOWN);
-      return;
-    }
-    StoredState state = known.get();
-    Optional<WriteOutcome> earlier = state.outcomeOf(request.op());
-    if (earlier.isPresent()) {
-      done.accept(new DataReply.WriteReply(earlier.get(), replica.known()));
-    } else if (state.hasEnded(request.op()) || state.mayForget(request.born())) {
-      done.accept(new ClientMessage.Forgotten(replica.known()));
-    } else if (state.blocks(request.write())) {
-      done.accept(new ClientMessage.Locked());
-    } else {
-      Entry entry =
-          new Entry.Put(
-              replica.term(),
-              request.op(),
-              request.write(),
-              replica.clock.now(),
-              request.endedBefore());
-      proposals.propose(entry, request.token(), Collections.singletonMap(request.op(), done));
-    }
+    this.records = records;
   }
 
   void write(Id id, WriteRequest request, Consumer<ClientMessage.Reply> done) {
-    new Pending(id, request, done).retry();
+    Pending write = new Pending(id, request, done);
+    leader.inOrder(
+        id,
+        request.bytes(),
+        RecordRows.reads(replica.node.codec, id, request.key()),
+        write::retry,
+        done);
+  }
+
+  private static Proposals.Demand demand(Write write) {
+    return write.value().isPresent()
+            || write.is(Edit.Increment.class)
+            || write.is(Edit.RaiseFence.class)
+        ? Proposals.Demand.DATA
+        : Proposals.Demand.NONE;
+  }
+
+  /** Whether a backup must see the write either everywhere or nowhere. */
+  private static boolean isDecision(Write write) {
+    return write.is(Edit.Attach.class)
+        || (write.edit().orElse(null) instanceof Edit.Settle settle
+            && settle.step() != Edit.Settle.Step.ABORT);
   }
 
   private final class Pending implements RecordInterceptor.Attempt, Consumer<ClientMessage.Reply> {
     private final Id id;
     private final WriteRequest request;
     private final Consumer<ClientMessage.Reply> done;
-    private final long until = replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS;
+    private long until;
     private long proposedAt;
+    private boolean hasBegun;
+    private boolean isIntercepted;
 
     Pending(Id id, WriteRequest request, Consumer<ClientMessage.Reply> done) {
       this.id = id;
@@ -96,23 +77,82 @@ public final class RecordWriter {
 
     @Override
     public void retry() {
+      if (!hasBegun) {
+        hasBegun = true;
+        until = replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS;
+      }
       leader.admit(id, this::propose, done);
     }
 
     private void propose() {
-      for (RecordInterceptor interceptor : interceptors) {
-        if (interceptor.intercepts(this)) {
-          return;
-        }
+      if (isDecision(request.write()) && records.areDecisionsPaused()) {
+        done.accept(new ClientMessage.Locked());
+        return;
       }
-      if (request.write().is(Edit.Settle.class)) {
-        append(id, request, done);
+      isIntercepted |= !request.write().is(Edit.Settle.class) && records.intercepts(request);
+      if (isIntercepted && records.interceptor.intercepts(this)) {
+        return;
+      }
+      proposedAt = replica.node.world.now();
+      append();
+      if (isIntercepted) {
+        records.interceptor.proposed(request);
+      }
+    }
+
+    /**
+     * Decides the write, unless it is pending here or its record remembers it. No other duplicate
+     * is possible, as no write is admitted before this term's first entry is applied.
+     */
+    private void append() {
+      Proposals.Operation op = new Proposals.Operation(request.op(), WriteRequest.class, id);
+      if (proposals.takeOver(op, this)) {
+        return;
+      }
+      Write write = request.write();
+      int bytes = FieldRanges.bytes(write);
+      ProposedRecord record =
+          proposals.isTooLarge(bytes)
+              ? null
+              : ProposedRecord.read(leader, id, write.key()).orElse(null);
+      if (record == null) {
+        done.accept(ClientMessage.NotLeader.UNKNOWN);
+        return;
+      }
+      Optional<ClientMessage.Reply> reply = record.replyToDuplicate(request);
+      if (reply.isEmpty() && record.isLocked() && !write.is(Edit.Settle.class)) {
+        onLocked(record);
+        return;
+      }
+      reply = reply.isPresent() ? reply : proposals.refusal(demand(write), request.token(), 1);
+      if (reply.isPresent()) {
+        accept(reply.get());
       } else {
-        proposedAt = replica.node.world.now();
-        append(id, request, this);
-        for (RecordInterceptor interceptor : interceptors) {
-          interceptor.proposed(request);
-        }
+        decide(op, record, bytes);
+      }
+    }
+
+    private void decide(Proposals.Operation op, ProposedRecord record, int bytes) {
+      Write write = request.write();
+      Overlay overlay = leader.overlay;
+      long index = overlay.reserve(record.maxBytes(bytes));
+      if ((write.is(Edit.Prepare.class) || write.is(Edit.Attach.class))
+          && !overlay.marks().hasTransactions()) {
+        overlay.mark(overlay.marks().withTransactions());
+      }
+      long now = replica.clock.now();
+      WriteOutcome outcome = record.evaluate(write, now);
+      record.write(request, write, outcome, now);
+      String payer = proposals.charge(demand(write), request.token(), 1, bytes);
+      proposals.await(op, payer, bytes, () -> new DataReply.WriteReply(outcome, index), this);
+    }
+
+    private void onLocked(ProposedRecord record) {
+      records.interceptor.blocked(request.key(), record.applied());
+      if (mayWait()) {
+        records.held.hold(request.key(), request.bytes(), until, this::retry, done);
+      } else {
+        contended();
       }
     }
 
@@ -138,27 +178,10 @@ public final class RecordWriter {
 
     @Override
     public void accept(ClientMessage.Reply reply) {
-      if (reply instanceof DataReply.WriteReply outcome) {
-        for (RecordInterceptor interceptor : interceptors) {
-          if (interceptor.decided(this, outcome)) {
-            return;
-          }
-        }
-      }
-      if (!(reply instanceof ClientMessage.Locked)) {
+      if (!(isIntercepted
+          && reply instanceof DataReply.WriteReply outcome
+          && records.interceptor.decided(this, outcome))) {
         done.accept(reply);
-        return;
-      }
-      Optional<StoredState> state = RecordMachine.of(replica).read(id, request.key());
-      state.ifPresent(
-          current -> interceptors.forEach(each -> each.blocked(request.key(), current)));
-      if (!mayWait()) {
-        contended();
-      } else if (state.flatMap(StoredState::intent).isPresent()) {
-        held.hold(request.key(), request.bytes(), until, this::retry, done);
-      } else {
-        // A later entry of the same batch has removed the intent.
-        retry();
       }
     }
 

@@ -1,6 +1,7 @@
 package io.kringle.replication.records;
 
 import io.kringle.Names;
+import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.Edit;
@@ -8,13 +9,16 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.ring.Id;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** Sends this node's valid writes of single records, each exactly once despite retries. */
 public final class RecordWrites {
@@ -53,7 +57,54 @@ public final class RecordWrites {
     send(write, Optional.empty(), turn, timeout, DataReply.WriteReply::outcome, done);
   }
 
-  static Result<WriteOutcome> checked(Write write, WriteOutcome outcome) {
+  /** Sends writes of a transaction, with one request to each leader. Each is independent. */
+  public void sendAll(
+      List<Write> writes, long turn, Duration timeout, Consumer<List<Result<WriteOutcome>>> done) {
+    if (writes.size() <= 1) {
+      Callbacks.<Write, Result<WriteOutcome>>gather(
+          writes, (write, sent) -> send(write, turn, timeout, sent), done);
+      return;
+    }
+    List<RecordMessage.WriteRequest> requests =
+        writes.stream().map(write -> session.begin(write, Optional.empty(), turn)).toList();
+    new BatchOperation(
+            client,
+            requests,
+            client.node.deadline(timeout),
+            replies -> {
+              requests.forEach(session::end);
+              done.accept(
+                  IntStream.range(0, writes.size())
+                      .mapToObj(i -> replies.get(i).then(reply -> outcome(writes.get(i), reply)))
+                      .toList());
+            })
+        .begin();
+  }
+
+  /** Sends a request of a transaction that is built around a write, and takes effect once. */
+  public void sendWithin(
+      Write write,
+      long turn,
+      Function<RecordMessage.WriteRequest, ClientMessage> request,
+      Duration timeout,
+      Consumer<Result<ClientMessage.Reply>> done) {
+    RecordMessage.WriteRequest pending = session.begin(write, Optional.empty(), turn);
+    client.execute(
+        Id.ofKey(write.key()),
+        request.apply(pending),
+        timeout,
+        result -> {
+          session.end(pending);
+          done.accept(result);
+        });
+  }
+
+  static Result<WriteOutcome> outcome(Write write, ClientMessage.Reply reply) {
+    return OperationClient.as(DataReply.WriteReply.class, DataReply.WriteReply::outcome, reply)
+        .then(outcome -> checked(write, outcome));
+  }
+
+  private static Result<WriteOutcome> checked(Write write, WriteOutcome outcome) {
     if (!write.canYield(outcome)) {
       return Result.failed(
           Failure.Kind.OUTCOME_UNKNOWN, "unexpected reply from the leader: " + outcome);

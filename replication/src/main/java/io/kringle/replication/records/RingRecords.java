@@ -152,9 +152,7 @@ public final class RingRecords implements Records {
           return request;
         },
         timeout,
-        (write, reply) ->
-            OperationClient.as(DataReply.WriteReply.class, DataReply.WriteReply::outcome, reply)
-                .then(outcome -> RecordWrites.checked(write, outcome)),
+        RecordWrites::outcome,
         results -> {
           begun.forEach(writes.session::end);
           done.accept(results);

@@ -1,14 +1,13 @@
 package io.kringle.replication.records;
 
+import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.DecodedRow;
+import io.kringle.replication.arcs.leader.Overlay;
 import io.kringle.replication.arcs.leader.Sweeper;
-import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.raft.WriteBuffer;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Removes the markers of deleted records (tombstones) once they are old enough.
@@ -18,44 +17,36 @@ import java.util.Set;
  * entry for its key is pending, and while it has a fence, an alarm or an intent.
  */
 final class TombstoneCollector {
-  private final Replica replica;
+  private static final int ROW_BYTES = 32;
 
-  TombstoneCollector(Replica replica) {
-    this.replica = replica;
+  private final Replica replica;
+  private final Overlay overlay;
+
+  TombstoneCollector(ArcLeader leader) {
+    this.replica = leader.replica;
+    this.overlay = leader.overlay;
   }
 
   /** Proposes to remove the old tombstones among some rows. */
-  void collect(List<WriteBuffer.Row> rows) {
+  void collect(List<DecodedRow> rows) {
     long maxAge = Sweeper.gracePeriod(replica.node, replica.node.config.tombstoneAge()).toMillis();
-    List<Entry.Tombstone> gone = new ArrayList<>();
-    for (WriteBuffer.Row row : rows) {
-      if (row.value() instanceof StoredState state && isOld(state, maxAge)) {
-        gone.add(new Entry.Tombstone(row.key(), state.version(), state.index()));
+    for (DecodedRow row : rows) {
+      if (row.value() instanceof StoredState state
+          && isOld(state, maxAge)
+          && overlay.covers(row.id())
+          && !overlay.contains(row.key())) {
+        int bytes = ROW_BYTES + FieldRanges.bytes(row.key());
+        overlay.reserve(bytes);
+        overlay.count(bytes);
+        overlay.put(row.id(), row.key(), null, 0);
+        overlay.mark(overlay.marks().raisedBy(state));
+        overlay.freesSpace();
       }
-    }
-    if (!gone.isEmpty()) {
-      Set<String> pendingKeys = pendingKeys();
-      gone.removeIf(tombstone -> pendingKeys.contains(tombstone.key()));
-    }
-    if (!gone.isEmpty()) {
-      replica.append(new Entry.Collect(replica.term(), gone));
     }
   }
 
   private boolean isOld(StoredState state, long maxAgeMillis) {
     long age = replica.clock.now() - state.time();
     return !state.isIndexed() && !state.isPinned() && age >= maxAgeMillis;
-  }
-
-  /** Returns the keys that unapplied entries will change. */
-  private Set<String> pendingKeys() {
-    Set<String> keys = new HashSet<>();
-    for (Entry entry : replica.unapplied().toList()) {
-      RecordMachine.keyOf(entry).ifPresent(keys::add);
-      if (entry instanceof Entry.Collect collect) {
-        collect.tombstones().forEach(each -> keys.add(each.key()));
-      }
-    }
-    return keys;
   }
 }

@@ -1,7 +1,6 @@
 package io.kringle.replication.transactions;
 
 import io.kringle.Names;
-import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.Edit;
@@ -11,7 +10,17 @@ import io.kringle.replication.Transactions.Observation;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.WriteOutcome.Written;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.records.RecordWrites;
+import io.kringle.replication.requests.LeaderCache;
+import io.kringle.replication.requests.OperationClient;
+import io.kringle.replication.transactions.TransactionMessage.AtomicReply;
+import io.kringle.replication.transactions.TransactionMessage.AtomicReply.Verdict;
+import io.kringle.replication.transactions.TransactionMessage.Validate;
+import io.kringle.replication.transactions.TransactionMessage.WriteAtomically;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,16 +28,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * Coordinates the commit of one transaction with several keys. It prepares the first written key,
- * the primary, and then the others. It validates the keys that were only read, and commits the
- * primary's intent, which is the commit point. The intents are applied after the response.
+ * Coordinates the commit of one transaction with several keys. If they lie in one arc, that takes
+ * one request. Otherwise it prepares the first written key, the primary, with the keys in its arc,
+ * and then the others. It validates the keys that were only read, and commits the primary's intent,
+ * which is the commit point. The intents are applied after the response.
  *
  * <p>All written keys are locked before any read is validated, so there is a moment at which every
  * record is as the transaction has read it. The transaction takes effect as of that moment.
  */
 final class AtomicCommit {
+  /** The size of the writes and reads in one request. */
+  private static final int MAX_REQUEST_BYTES = 512 * 1024;
+
+  /** An upper bound of a write or a read without its keys and value. */
+  private static final int ENVELOPE_BYTES = 512;
+
   private final Requests requests;
   private final long id;
   private final long turn;
@@ -43,7 +60,8 @@ final class AtomicCommit {
   private final List<String> prepared = new ArrayList<>();
 
   /** The means by which a commit reaches the leaders. */
-  record Requests(RecordWrites writes, IntentRequests intents, Validator validator) {}
+  record Requests(
+      OperationClient client, RecordWrites writes, IntentRequests intents, Validator validator) {}
 
   /** Reports whether all records are unchanged and without intents. */
   interface Validator {
@@ -76,7 +94,149 @@ final class AtomicCommit {
   }
 
   void begin() {
-    prepare(writes.subList(0, 1), () -> prepare(writes.subList(1, writes.size()), this::validate));
+    Id first = Id.ofKey(primary());
+    Optional<LeaderCache.Known> known = requests.client().known(first);
+    if (known.isPresent()) {
+      begin(known.get().arc());
+      return;
+    }
+    requests
+        .client()
+        .call(
+            first,
+            new ClientMessage.Locate(first, Optional.empty()),
+            timeout,
+            ClientMessage.Located.class,
+            ClientMessage.Located::status,
+            result ->
+                result.ifOkOrElse(
+                    status -> begin(status.arc()),
+                    failure -> proceed(Result.failed(failure), () -> {})));
+  }
+
+  private void begin(Arc arc) {
+    List<String> keys =
+        Stream.concat(writes.stream().map(Write::key), onlyRead.stream().map(Observation::key))
+            .toList();
+    long bytes =
+        writes.stream().mapToLong(AtomicCommit::bytes).sum()
+            + onlyRead.stream()
+                .mapToLong(read -> ENVELOPE_BYTES + FieldRanges.bytes(read.key()))
+                .sum();
+    if (bytes <= MAX_REQUEST_BYTES && keys.stream().allMatch(key -> arc.contains(Id.ofKey(key)))) {
+      commitAtOnce();
+      return;
+    }
+    List<Write> near = new ArrayList<>();
+    List<Write> far = new ArrayList<>();
+    long room = MAX_REQUEST_BYTES;
+    for (Write write : prepares()) {
+      boolean isNear =
+          near.isEmpty() || (bytes(write) <= room && arc.contains(Id.ofKey(write.key())));
+      room -= isNear ? bytes(write) : 0;
+      (isNear ? near : far).add(write);
+    }
+    if (near.size() == 1) {
+      prepareSeparately();
+    } else {
+      prepareTogether(near, far);
+    }
+  }
+
+  private static long bytes(Write write) {
+    return ENVELOPE_BYTES + FieldRanges.bytes(write);
+  }
+
+  private void commitAtOnce() {
+    List<Validate> reads =
+        onlyRead.stream()
+            .map(read -> new Validate(read.key(), read.record().version(), read.index(), turn))
+            .toList();
+    writeAtomically(
+        writes,
+        reads,
+        result -> {
+          if (result.fold(reply -> reply.verdict() == Verdict.SCATTERED, failure -> false)) {
+            prepareSeparately();
+            return;
+          }
+          done.accept(
+              result.fold(
+                  reply -> Result.ok(Optional.of(reply.outcomes()).filter(all -> !all.isEmpty())),
+                  failure ->
+                      Result.failed(
+                          isInDoubt(failure)
+                              ? Failure.of(Failure.Kind.OUTCOME_UNKNOWN, failure.message())
+                              : failure)));
+          finished.run();
+        });
+  }
+
+  /** No other intent may exist without the primary's, so these are created atomically. */
+  private void prepareTogether(List<Write> near, List<Write> far) {
+    writeAtomically(
+        near,
+        List.of(),
+        result -> {
+          if (result.fold(reply -> reply.verdict() == Verdict.SCATTERED, failure -> false)) {
+            prepareSeparately();
+            return;
+          }
+          if (result.fold(reply -> reply.verdict() == Verdict.WRITTEN, AtomicCommit::isInDoubt)) {
+            near.forEach(write -> prepared.add(write.key()));
+          }
+          List<Written> written = result.fold(AtomicReply::outcomes, failure -> List.of());
+          for (int i = 0; i < written.size(); i++) {
+            outcomes.put(near.get(i).key(), written.get(i));
+          }
+          proceed(
+              result.map(reply -> reply.verdict() == Verdict.WRITTEN),
+              () -> prepare(far, this::validate));
+        });
+  }
+
+  /** Yields one outcome for each write if all were made, and otherwise none. */
+  private void writeAtomically(
+      List<Write> some, List<Validate> reads, Consumer<Result<AtomicReply>> answered) {
+    requests
+        .writes()
+        .sendWithin(
+            some.get(0),
+            turn,
+            first -> new WriteAtomically(first, some.subList(1, some.size()), reads),
+            timeout,
+            result ->
+                answered.accept(
+                    result
+                        .then(reply -> OperationClient.as(AtomicReply.class, same -> same, reply))
+                        .then(reply -> checked(reply, some.size()))));
+  }
+
+  private Result<AtomicReply> checked(AtomicReply reply, int count) {
+    if (reply.verdict() == Verdict.SCATTERED) {
+      requests.client().leaders.forget(Id.ofKey(primary()));
+    }
+    return reply.outcomes().size() == (reply.verdict() == Verdict.WRITTEN ? count : 0)
+        ? Result.ok(reply)
+        : Result.failed(
+            Failure.Kind.OUTCOME_UNKNOWN,
+            "the leader no longer knows the versions that the transaction has written");
+  }
+
+  private void prepareSeparately() {
+    List<Write> all = prepares();
+    prepare(all.subList(0, 1), () -> prepare(all.subList(1, all.size()), this::validate));
+  }
+
+  private List<Write> prepares() {
+    return writes.stream()
+        .map(
+            write -> {
+              List<String> others = write.key().equals(primary()) ? others() : List.of();
+              Edit edit = new Edit.Prepare(id, primary(), others, write.is(Edit.KeepExpiry.class));
+              return write.with(write.condition(), Optional.of(edit));
+            })
+        .toList();
   }
 
   private String primary() {
@@ -88,26 +248,22 @@ final class AtomicCommit {
   }
 
   private void prepare(List<Write> some, Runnable next) {
-    Callbacks.<Write, Result<Boolean>>gather(
-        some,
-        this::prepare,
-        results -> proceed(Result.all(results).map(all -> !all.contains(false)), next));
-  }
-
-  private void prepare(Write write, Consumer<Result<Boolean>> answered) {
-    List<String> others = write.key().equals(primary()) ? others() : List.of();
-    Edit edit = new Edit.Prepare(id, primary(), others, write.is(Edit.KeepExpiry.class));
     requests
         .writes()
-        .send(
-            write.with(write.condition(), Optional.of(edit)),
+        .sendAll(
+            some,
             turn,
             timeout,
-            result -> {
-              if (result.fold(Written.class::isInstance, AtomicCommit::isInDoubt)) {
-                prepared.add(write.key());
+            results -> {
+              List<Result<Boolean>> passed = new ArrayList<>();
+              for (int i = 0; i < some.size(); i++) {
+                String key = some.get(i).key();
+                if (results.get(i).fold(Written.class::isInstance, AtomicCommit::isInDoubt)) {
+                  prepared.add(key);
+                }
+                passed.add(results.get(i).then(outcome -> onPrepared(key, outcome)));
               }
-              answered.accept(result.then(outcome -> onPrepared(write.key(), outcome)));
+              proceed(Result.all(passed).map(all -> !all.contains(false)), next);
             });
   }
 

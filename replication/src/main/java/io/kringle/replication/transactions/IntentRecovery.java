@@ -2,13 +2,12 @@ package io.kringle.replication.transactions;
 
 import io.kringle.common.Result;
 import io.kringle.replication.Edit.Settle.Step;
-import io.kringle.replication.Reads;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.arcs.RaftGroups;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.records.RecordMachine;
+import io.kringle.replication.records.RecordRows;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +72,8 @@ final class IntentRecovery {
     } else if (leading(id).filter(replica -> isOverdue(replica, key)).isPresent()
         && running.size() < MAX_RUNNING
         && running.add(key)
-        && !node.waiting.inOrder(id, key.length(), Reads.record(id, key), () -> examine(id, key))) {
+        && !node.waiting.inOrder(
+            id, key.length(), RecordRows.reads(node.codec, id, key), () -> examine(id, key))) {
       running.remove(key);
     }
   }
@@ -88,7 +88,7 @@ final class IntentRecovery {
 
   private void examine(Id id, String key) {
     Optional<Replica> replica = leading(id);
-    Optional<StoredState> state = replica.flatMap(here -> RecordMachine.of(here).read(id, key));
+    Optional<StoredState> state = replica.flatMap(here -> RecordRows.read(here, id, key));
     state.ifPresent(current -> intents.note(key, current));
     state
         .flatMap(StoredState::intent)

@@ -1,6 +1,5 @@
 package io.kringle.replication.transactions;
 
-import io.kringle.common.Callbacks;
 import io.kringle.common.Result;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Edit.Settle.Step;
@@ -33,17 +32,24 @@ final class IntentRequests {
         Write.of(key, new Edit.Settle(transaction, step)),
         0,
         timeout,
-        result ->
-            done.accept(result.map(outcome -> ((WriteOutcome.Settled) outcome).isCommitted())));
+        result -> done.accept(result.map(IntentRequests::isCommitted)));
   }
 
   /** Takes one step at several keys concurrently. */
   void settleAll(
       List<String> keys, long transaction, Step step, Consumer<Result<List<Boolean>>> done) {
-    Callbacks.<String, Result<Boolean>>gather(
-        keys,
-        (key, settled) -> settle(key, transaction, step, TIMEOUT, settled),
-        results -> done.accept(Result.all(results)));
+    writes.sendAll(
+        keys.stream().map(key -> Write.of(key, new Edit.Settle(transaction, step))).toList(),
+        0,
+        TIMEOUT,
+        results ->
+            done.accept(
+                Result.all(results)
+                    .map(all -> all.stream().map(IntentRequests::isCommitted).toList())));
+  }
+
+  private static boolean isCommitted(WriteOutcome outcome) {
+    return ((WriteOutcome.Settled) outcome).isCommitted();
   }
 
   /**

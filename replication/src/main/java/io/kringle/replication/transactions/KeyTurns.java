@@ -40,6 +40,7 @@ final class KeyTurns {
   private static final long ROUND_NANOS = Duration.ofMillis(10).toNanos();
 
   private final World world;
+  private final Consumer<Boolean> onChange;
   private final Map<String, Granted> turns = new LinkedHashMap<>();
   private final HeldRequests writes;
   private final HeldRequests contenders;
@@ -68,7 +69,9 @@ final class KeyTurns {
       Runnable granted,
       Consumer<Reply> done) {}
 
-  KeyTurns(World world, Callers callers) {
+  /** {@code onChange} learns whether any key has a turn. */
+  KeyTurns(World world, Callers callers, Consumer<Boolean> onChange) {
+    this.onChange = onChange;
     this.world = world;
     this.writes = new HeldRequests(world, callers);
     this.contenders = new HeldRequests(world, callers);
@@ -96,6 +99,7 @@ final class KeyTurns {
       Timer timeout = world.after(Duration.ofMillis(request.turn().millis()), () -> passOn(key));
       turns.put(
           key, new Granted(request.turn(), request.isUpdate(), ++grants, world.now(), timeout));
+      onChange.accept(true);
     }
     writes.release(key);
     request.granted().run();
@@ -175,6 +179,7 @@ final class KeyTurns {
     Granted ended = turns.remove(key);
     if (ended != null) {
       ended.timeout().cancel();
+      onChange.accept(!turns.isEmpty());
     }
   }
 

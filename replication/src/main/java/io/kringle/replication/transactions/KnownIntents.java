@@ -3,6 +3,7 @@ package io.kringle.replication.transactions;
 import io.kringle.common.BoundedMap;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.messages.stored.Intent;
+import io.kringle.replication.messages.stored.RowChange;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.World;
 import java.time.Duration;
@@ -29,7 +30,7 @@ public final class KnownIntents {
    * @param preparedAt the arc's time at the prepare
    * @param seenAt this node's time when it first saw the intent
    */
-  private record Sighting(long transaction, long preparedAt, long seenAt) {}
+  private record Sighting(long preparedAt, long seenAt) {}
 
   KnownIntents(World world) {
     this.world = world;
@@ -40,11 +41,21 @@ public final class KnownIntents {
     if (state.intent().isPresent()) {
       Intent intent = state.intent().get();
       Sighting known = sightings.get(key);
-      if (known == null || known.transaction() != intent.transaction()) {
-        sightings.put(key, new Sighting(intent.transaction(), intent.time(), world.now()));
+      if (known == null || known.preparedAt() < intent.time()) {
+        sightings.put(key, new Sighting(intent.time(), world.now()));
       }
     } else if (!sightings.isEmpty()) {
       sightings.remove(key);
+    }
+  }
+
+  /** Takes note of an applied change of an intent, at the arc's time. */
+  void note(RowChange row, long time) {
+    if (row.has(RowChange.UNLOCKED)) {
+      sightings.remove(row.key());
+    }
+    if (row.has(RowChange.LOCKED) && !sightings.containsKey(row.key())) {
+      sightings.put(row.key(), new Sighting(time, world.now()));
     }
   }
 

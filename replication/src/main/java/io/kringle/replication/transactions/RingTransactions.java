@@ -41,7 +41,8 @@ public final class RingTransactions implements Transactions {
   public RingTransactions(OperationClient client, RecordWrites writes) {
     this.client = client;
     this.intents = new KnownIntents(client.node.world);
-    this.requests = new AtomicCommit.Requests(writes, new IntentRequests(writes), this::validate);
+    this.requests =
+        new AtomicCommit.Requests(client, writes, new IntentRequests(writes), this::validate);
     this.recovery =
         new IntentRecovery(client.node, client.server.groups, intents, requests.intents());
   }
@@ -49,8 +50,7 @@ public final class RingTransactions implements Transactions {
   /** Registers the leader and the requests, after those of records. */
   public void register(RecordServer records) {
     OperationServer server = client.server;
-    records.listen(
-        (arc, changed) -> changed.forEach(each -> intents.note(each.key(), each.state())));
+    records.onIntent(intents::note);
     server.groups.subjects.addDuty(leader -> new TransactionLeader(leader, intents, tickets));
     server.onLeader(
         TransactionMessage.Observe.class,
@@ -62,6 +62,15 @@ public final class RingTransactions implements Transactions {
         read -> Id.ofKey(read.key()),
         TransactionLeader.class,
         TransactionLeader::validate);
+    server.onLeader(
+        TransactionMessage.WriteAtomically.class,
+        request -> Id.ofKey(request.first().key()),
+        TransactionLeader.class,
+        (here, request, reply) -> {
+          String token = server.payer(request.first().token());
+          client.node.callers.claim(token);
+          here.writer.write(request, token, reply);
+        });
   }
 
   @Override

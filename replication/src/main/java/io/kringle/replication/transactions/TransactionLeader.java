@@ -2,24 +2,25 @@ package io.kringle.replication.transactions;
 
 import io.kringle.common.BackOff;
 import io.kringle.replication.Edit;
-import io.kringle.replication.Reads;
 import io.kringle.replication.Transactions.TurnRequest;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.DecodedRow;
 import io.kringle.replication.arcs.leader.LeaderDuty;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply.ReadReply;
 import io.kringle.replication.messages.DataReply.WriteReply;
+import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.raft.WriteBuffer;
 import io.kringle.replication.records.HeldRequests;
 import io.kringle.replication.records.RecordInterceptor;
 import io.kringle.replication.records.RecordLeader;
 import io.kringle.replication.records.RecordMessage;
 import io.kringle.replication.records.RecordReader;
+import io.kringle.replication.records.RecordRows;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +47,7 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
   private final KnownIntents intents;
   private final Tickets tickets;
   private final KeyTurns turns;
+  final AtomicWriter writer;
 
   TransactionLeader(ArcLeader leader, KnownIntents intents, Tickets tickets) {
     this.records = leader.duty(RecordLeader.class);
@@ -54,7 +56,8 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
     this.reader = records.reader;
     this.intents = intents;
     this.tickets = tickets;
-    this.turns = new KeyTurns(replica.node.world, replica.node.callers);
+    this.turns = new KeyTurns(replica.node.world, replica.node.callers, records::interceptAll);
+    this.writer = new AtomicWriter(leader, records, intents, turns);
     records.intercept(this);
   }
 
@@ -78,7 +81,7 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
                         () -> read.answer(done),
                         done))
             : () -> leader.confirm(read, done);
-    leader.inOrder(id, key.length(), Reads.record(id, key), start, done);
+    leader.inOrder(id, key.length(), RecordRows.reads(replica.node.codec, id, key), start, done);
   }
 
   /** With a turn, the read sees all writes that were admitted before. */
@@ -106,31 +109,24 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
           done.accept(reply);
         };
     leader.inOrder(
-        id, key.length(), Reads.record(id, key), () -> leader.confirm(check, endTurn), done);
+        id,
+        key.length(),
+        RecordRows.reads(replica.node.codec, id, key),
+        () -> leader.confirm(check, endTurn),
+        done);
   }
 
-  /**
-   * Checks a record that a transaction has read. A key without a version may have had a value
-   * meanwhile, whose tombstone is already collected.
-   */
   private void check(Id id, TransactionMessage.Validate request, Consumer<Reply> done) {
     reader
         .find(id, request.key(), done)
-        .map(
-            state ->
-                state.intent().isEmpty()
-                    && state.version() == request.version()
-                    && !state.isExpired(replica.clock.now())
-                    && (state.version() > 0 || !state.mayForget(request.index())))
+        .map(state -> request.holds(state, replica.clock.now()))
         .ifPresent(isUnchanged -> done.accept(new TransactionMessage.Validated(isUnchanged)));
   }
 
   @Override
   public boolean intercepts(Attempt write) {
     RecordMessage.WriteRequest request = write.request();
-    if (request.write().is(Edit.Settle.class)) {
-      return false;
-    }
+
     if (request.write().is(Edit.Prepare.class)
         && turns.isTakenByOther(request.key(), request.turn())) {
       write.contended();
@@ -206,12 +202,9 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
   }
 
   @Override
-  public void sweep(List<WriteBuffer.Row> rows) {
-    for (WriteBuffer.Row row : rows) {
-      if (row.value() instanceof StoredState state) {
-        intents.note(row.key(), state);
-      }
-    }
+  public void sweep(List<DecodedRow> rows) {
+    rows.forEach(
+        row -> LargeRecord.stateOf(row.value()).ifPresent(state -> intents.note(row.key(), state)));
   }
 
   @Override

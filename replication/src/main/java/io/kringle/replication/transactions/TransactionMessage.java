@@ -3,18 +3,27 @@ package io.kringle.replication.transactions;
 import static io.kringle.common.access.Role.WRITE;
 
 import io.kringle.common.Ranges;
+import io.kringle.replication.Edit;
 import io.kringle.replication.Transactions;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.messages.stored.OpId;
+import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.records.RecordMessage;
 import io.kringle.replication.records.RecordPermissions;
 import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 import io.kringle.routing.SentOnce;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
-/** A read of a transaction, or its reply. Its writes are {@link RecordMessage.WriteRequest}s. */
+/** A request of a transaction, or its reply. Independent writes are those of records. */
 public sealed interface TransactionMessage extends ClientMessage {
 
   /** Reads a key once it has no intent; with a turn, after the leader has granted it. */
@@ -52,10 +61,85 @@ public sealed interface TransactionMessage extends ClientMessage {
     public Validate {
       FieldRanges.require(FieldRanges.validateKey(key));
     }
+
+    /**
+     * Checks a record at the arc's time. A key without a version may have had a value meanwhile,
+     * whose tombstone is already collected.
+     */
+    boolean holds(StoredState state, long now) {
+      return state.intent().isEmpty()
+          && state.version() == version
+          && !state.isExpired(now)
+          && (version > 0 || !state.mayForget(index));
+    }
   }
 
   /** The reply to {@link Validate}. */
   record Validated(boolean isUnchanged) implements TransactionMessage, Reply {}
+
+  /**
+   * Makes all of these writes in one log entry, or none: a whole transaction, or the prepares in
+   * the arc of its primary.
+   *
+   * @param first identifies the operation; its record remembers the result
+   * @param reads the records that must be unchanged
+   */
+  record WriteAtomically(RecordMessage.WriteRequest first, List<Write> others, List<Validate> reads)
+      implements TransactionMessage, Mutation, SentOnce {
+    public WriteAtomically {
+      others = Ranges.atMost("writes", Transactions.MAX_KEYS - 1, others);
+      reads = Ranges.atMost("reads", Transactions.MAX_KEYS, reads);
+      Set<String> keys = new HashSet<>();
+      for (Write write : writes(first, others)) {
+        FieldRanges.require(FieldRanges.validateKey(write.key()));
+        FieldRanges.require(FieldRanges.validateTtl(write.timeToLive()));
+        boolean isOfItsKind =
+            first.write().is(Edit.Prepare.class)
+                ? write.is(Edit.Prepare.class)
+                : write.edit().isEmpty() || write.is(Edit.KeepExpiry.class);
+        if (!isOfItsKind || write.token() != 0 || !keys.add(write.key())) {
+          throw new IllegalArgumentException("a transaction has an invalid write, or two of a key");
+        }
+      }
+    }
+
+    private static List<Write> writes(RecordMessage.WriteRequest first, List<Write> others) {
+      return Stream.concat(Stream.of(first.write()), others.stream()).toList();
+    }
+
+    public List<Write> writes() {
+      return writes(first, others);
+    }
+
+    @Override
+    public WriteAtomically bornAt(long applied) {
+      return new WriteAtomically(first.bornAt(applied), others, reads);
+    }
+  }
+
+  /** The reply to {@link WriteAtomically}, with the outcome of each write if all took effect. */
+  record AtomicReply(Verdict verdict, List<WriteOutcome.Written> outcomes, long applied)
+      implements TransactionMessage, Reply {
+    /** What has become of the writes. */
+    public enum Verdict {
+      /** All have taken effect. If the outcomes are missing, the leader no longer knows them. */
+      WRITTEN,
+      /** None has, because a record has changed or belongs to another transaction. */
+      CONFLICT,
+      /** None has, because they lie in several arcs or do not fit one entry. */
+      SCATTERED
+    }
+
+    public AtomicReply {
+      outcomes = Ranges.atMost("outcomes", Transactions.MAX_KEYS, outcomes);
+      Ranges.notNegative("an index", applied);
+    }
+
+    @Override
+    public long appliedIndex() {
+      return applied;
+    }
+  }
 
   /** Registers the type numbers of these messages, and what a client needs to send them. */
   static void register(Schema schema) {
@@ -64,10 +148,13 @@ public sealed interface TransactionMessage extends ClientMessage {
         .addCarried(510, Observe.class)
         .addCarried(511, Observed.class)
         .addCarried(512, Validate.class)
-        .addCarried(513, Validated.class);
+        .addCarried(513, Validated.class)
+        .addCarried(543, WriteAtomically.class)
+        .addCarried(544, AtomicReply.class);
     schema
         .allowFromClients(Observe.class, TransactionMessage::observe)
-        .allowFromClients(Validate.class, validate -> RecordPermissions.read(validate.key()));
+        .allowFromClients(Validate.class, validate -> RecordPermissions.read(validate.key()))
+        .allowFromClients(WriteAtomically.class, TransactionMessage::write);
   }
 
   /** A reader chooses its own ticket, so a writer needs a claim that no reader can make. */
@@ -76,5 +163,15 @@ public sealed interface TransactionMessage extends ClientMessage {
     return request.turn().filter(Transactions.TurnRequest::isOverdue).isPresent()
         ? read.and(Requirement.role(WRITE))
         : read;
+  }
+
+  private static Requirement write(WriteAtomically request) {
+    OpId op = request.first().op();
+    return RecordPermissions.write(request.first())
+        .and(
+            Requirement.each(
+                request.others(),
+                write -> RecordPermissions.write(new RecordMessage.WriteRequest(op, write, 0, 0))))
+        .and(Requirement.each(request.reads(), read -> RecordPermissions.read(read.key())));
   }
 }

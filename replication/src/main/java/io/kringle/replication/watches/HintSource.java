@@ -2,10 +2,11 @@ package io.kringle.replication.watches;
 
 import io.kringle.common.Callbacks;
 import io.kringle.common.Result;
+import io.kringle.replication.arcs.leader.DecodedRow;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.records.RecordMachine;
 import io.kringle.replication.watches.HintMessage.ArcReport;
 import io.kringle.replication.watches.HintMessage.CollectArc;
 import io.kringle.replication.watches.HintMessage.Raise;
@@ -103,11 +104,13 @@ public final class HintSource {
         });
   }
 
-  void applied(List<RecordMachine.Touched> touched) {
+  void applied(List<DecodedRow> touched) {
     if (node.world.now() - askedAt < LIFETIME.toNanos()) {
-      for (RecordMachine.Touched record : touched) {
+      for (DecodedRow record : touched) {
         if (interest.covers(record.key())) {
-          queue.add(Hints.of(record.key(), replica.range(), record.state().announced()));
+          LargeRecord.stateOf(record.value())
+              .ifPresent(
+                  state -> queue.add(Hints.of(record.key(), replica.range(), state.announced())));
         }
       }
     }

@@ -6,8 +6,9 @@ import io.kringle.common.Result;
 import io.kringle.replication.arcs.RaftGroups;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.RowChange;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.records.RecordServer;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.replication.requests.OperationServer;
 import io.kringle.replication.watches.HintMessage.Collect;
@@ -26,6 +27,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,18 +79,23 @@ public final class HintTree {
   }
 
   /** Registers the leader and the requests of watches. */
-  public void register(RecordServer records) {
-    records.listen(
-        (arc, changed) ->
-            history.add(
-                arc,
-                changed.stream()
-                    .map(it -> Hints.of(it.key(), arc, it.state().announced()))
-                    .toList()));
+  public void register() {
+    node.onRowsApplied(this::applied);
     node.onDataReplaced(history::interrupt);
     groups.subjects.addDuty(leader -> new WatchLeader(leader, history));
     server.onLeader(WatchRequest.class, WatchRequest::at, WatchLeader.class, WatchLeader::watch);
     server.onLeader(CollectArc.class, CollectArc::at, WatchLeader.class, WatchLeader::report);
+  }
+
+  private void applied(Arc arc, long index, Entry.Rows entry) {
+    List<Hint> hints = new ArrayList<>(entry.rows().size());
+    for (int i = 0; i < entry.rows().size(); i++) {
+      RowChange row = entry.rows().get(i);
+      if (row.has(RowChange.NEW_VERSION | RowChange.LOCKED)) {
+        hints.add(Hints.of(row.key(), arc, index));
+      }
+    }
+    history.add(arc, hints);
   }
 
   /** Makes this node's watches poll all leaders, so that no node can hide another's changes. */

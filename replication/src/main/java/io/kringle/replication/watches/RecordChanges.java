@@ -1,30 +1,32 @@
 package io.kringle.replication.watches;
 
-import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.replication.StorageReader;
+import io.kringle.replication.arcs.leader.DecodedRow;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Intent;
+import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.RowChange;
+import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.KeyWalk;
-import io.kringle.replication.records.RecordMachine;
+import io.kringle.replication.records.RecordRows;
 import io.kringle.replication.watches.WatchMessage.WatchReply;
 import io.kringle.replication.watches.WatchMessage.WatchRequest;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
+import java.util.TreeSet;
 
 /**
  * Finds the records that changed after a Raft log index, for watchers. Every record stores the
@@ -44,21 +46,28 @@ final class RecordChanges {
   private static final int CHUNK_BYTES = 256 * 1024;
 
   private final Replica replica;
-  private final TreeMap<Long, RecordKey> byIndex = new TreeMap<>();
-  private final Map<String, Long> indexOf = new HashMap<>();
+  private final TreeSet<Changed> byIndex =
+      new TreeSet<>(Comparator.comparingLong(Changed::index).thenComparing(Changed::key));
+  private final Map<String, Changed> byKey = new HashMap<>();
   private final boolean isInvalidation;
   private long since;
+
+  private record Changed(long index, String key, Id id) {}
 
   /** Starts with the keys at the end of the log, so that no watch needs a scan after a failover. */
   RecordChanges(Replica replica, boolean isInvalidation) {
     this.replica = replica;
     this.isInvalidation = isInvalidation;
     this.since = start(replica);
-    Stream<Entry> entries =
-        LongStream.rangeClosed(since + 1, replica.applied()).mapToObj(replica.log::entry);
-    for (String key : changedKeys(replica, entries)) {
-      Optional<StoredState> state = RecordMachine.of(replica).read(Id.ofKey(key), key);
-      state.ifPresentOrElse(each -> update(key, each), () -> since = replica.applied());
+    for (long index = since + 1; index <= replica.applied(); index++) {
+      if (replica.log.entry(index) instanceof Entry.Rows entry) {
+        for (RowChange row : entry.rows()) {
+          boolean isRecord = row.value().size() > 0 && !StorageKeys.isReserved(row.key());
+          if (isRecord && (isInvalidation || row.has(RowChange.NEW_VERSION))) {
+            update(new Changed(index, row.key(), row.id()));
+          }
+        }
+      }
     }
   }
 
@@ -66,19 +75,9 @@ final class RecordChanges {
     return Math.max(replica.log.base(), replica.applied() - LOOK_BACK);
   }
 
-  private static Set<String> changedKeys(Replica replica, Stream<Entry> entries) {
-    Set<String> keys = new LinkedHashSet<>();
-    entries.forEach(entry -> RecordMachine.keyOf(entry).ifPresent(keys::add));
-    keys.removeIf(key -> !replica.range().contains(Id.ofKey(key)));
-    return keys;
-  }
-
   /** Reads what the constructor will read. */
   static void dryRunStart(StorageReader reader, Replica replica) {
-    Stream<Entry> entries =
-        reader.log(replica.arc, start(replica) + 1, replica.applied(), LOOK_BACK_BYTES).stream()
-            .map(stored -> (Entry) replica.node.codec.decode(stored.entry().array()));
-    changedKeys(replica, entries).forEach(key -> reader.record(Id.ofKey(key), key));
+    reader.log(replica.arc, start(replica) + 1, replica.applied(), LOOK_BACK_BYTES);
   }
 
   /** Reads what {@link #changesFor} will read, also if there is no instance yet. */
@@ -91,23 +90,23 @@ final class RecordChanges {
     }
     long since = known.map(changes -> changes.since).orElseGet(() -> start(replica));
     if (request.exact()) {
-      reader.record(arc.from(), request.text());
+      RecordRows.load(replica.node.codec, reader, arc.from(), request.text());
     } else if (request.target() == 0 && after >= since) {
       known.ifPresent(changes -> changes.readRecent(reader, arc, request));
     } else if (after == 0) {
       new KeyWalk(replica, arc, MAX_KEYS, request.values(), (key, state) -> true)
           .dryRun(reader, request.text(), request.fromKey());
     } else {
-      reader.scan(arc, Optional.empty(), CHUNK_BYTES);
+      RecordRows.scan(replica.node.codec, reader::scan, arc, Optional.empty(), CHUNK_BYTES);
     }
   }
 
   private void readRecent(StorageReader reader, Arc arc, WatchRequest request) {
     long bytes = 0;
-    for (RecordKey at : byIndex.tailMap(request.after(), false).values()) {
+    for (Changed at : after(request)) {
       // A stored record is larger than its change.
       if (bytes <= 2L * CHUNK_BYTES && arc.contains(at.id()) && request.matches(at.key())) {
-        bytes += reader.record(at.id(), at.key()).map(record -> record.size()).orElse(0);
+        bytes += RecordRows.load(replica.node.codec, reader, at.id(), at.key());
       }
     }
   }
@@ -116,21 +115,28 @@ final class RecordChanges {
     return isInvalidation ? state.index() : state.changed();
   }
 
-  void update(String key, StoredState state) {
-    long index = position(state);
-    Long before = indexOf.get(key);
-    if (index <= since || (before != null && before == index)) {
+  private Set<Changed> after(WatchRequest request) {
+    return byIndex.tailSet(new Changed(request.after() + 1, "", Id.ZERO));
+  }
+
+  void update(DecodedRow row) {
+    LargeRecord.stateOf(row.value())
+        .ifPresent(state -> update(new Changed(position(state), row.key(), row.id())));
+  }
+
+  private void update(Changed change) {
+    if (change.index() <= since) {
       return;
     }
+    Changed before = byKey.put(change.key(), change);
     if (before != null) {
       byIndex.remove(before);
     }
-    indexOf.put(key, index);
-    byIndex.put(index, new RecordKey(Id.ofKey(key), key));
+    byIndex.add(change);
     if (byIndex.size() > MAX_KEYS) {
-      Map.Entry<Long, RecordKey> eldest = byIndex.pollFirstEntry();
-      indexOf.remove(eldest.getValue().key());
-      since = eldest.getKey();
+      Changed eldest = Objects.requireNonNull(byIndex.pollFirst());
+      byKey.remove(eldest.key());
+      since = eldest.index();
     }
   }
 
@@ -175,8 +181,7 @@ final class RecordChanges {
   /** Reports the state of a key if it has changed, or if its tombstone may have been collected. */
   private Optional<WatchReply> keyChange(Arc arc, WatchRequest request) {
     long after = request.after();
-    return RecordMachine.of(replica)
-        .read(arc.from(), request.text())
+    return RecordRows.read(replica, arc.from(), request.text())
         .map(
             state -> {
               boolean mayBeGone = state.version() == 0 && after < replica.marks().purgedIndex();
@@ -187,28 +192,32 @@ final class RecordChanges {
             });
   }
 
+  /** A reply ends between two entries, because the watcher continues after an index. */
   private Optional<WatchReply> recentChanges(Arc arc, WatchRequest request) {
     List<WatchMessage.Change> changes = new ArrayList<>();
-    long upTo = request.after();
+    long index = request.after();
+    int beforeIndex = 0;
     int bytes = 0;
-    for (Map.Entry<Long, RecordKey> each : byIndex.tailMap(request.after(), false).entrySet()) {
-      RecordKey at = each.getValue();
+    for (Changed at : after(request)) {
+      if (at.index() > index) {
+        index = at.index();
+        beforeIndex = changes.size();
+      }
       if (arc.contains(at.id()) && request.matches(at.key())) {
-        Optional<StoredState> state = RecordMachine.of(replica).read(at.id(), at.key());
+        Optional<StoredState> state = RecordRows.read(replica, at.id(), at.key());
         if (state.isEmpty()) {
           replica.damaged(at.id());
           return Optional.empty();
         }
         WatchMessage.Change change = change(at.key(), state.get(), request);
         bytes += change.key().length() + change.valueBytes();
-        if (bytes > CHUNK_BYTES && !changes.isEmpty()) {
-          return Optional.of(reply(arc, upTo, false, false, changes));
+        if (bytes > CHUNK_BYTES && beforeIndex > 0) {
+          return Optional.of(reply(arc, index - 1, false, false, changes.subList(0, beforeIndex)));
         }
         if (isNews(request, state.get())) {
           changes.add(change);
         }
       }
-      upTo = each.getKey();
     }
     return Optional.of(reply(arc, replica.known(), true, false, changes));
   }
@@ -216,7 +225,9 @@ final class RecordChanges {
   /** Scans one chunk. The target index defers concurrent changes, so that none is sent twice. */
   private Optional<WatchReply> walk(Arc arc, WatchRequest request) {
     long target = request.target() == 0 ? replica.known() : request.target();
-    List<StoredRecord> chunk = replica.node.storage.scan(arc, Optional.empty(), CHUNK_BYTES);
+    List<StoredRecord> chunk =
+        RecordRows.scan(
+            replica.node.codec, replica.node.storage::scan, arc, Optional.empty(), CHUNK_BYTES);
     List<WatchMessage.Change> changes = new ArrayList<>();
     for (StoredRecord item : chunk) {
       Optional<Stored> stored = RecordChecksum.open(replica.node.codec, item.record());

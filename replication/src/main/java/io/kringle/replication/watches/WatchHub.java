@@ -4,10 +4,11 @@ import io.kringle.common.FairShare;
 import io.kringle.common.Timer;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.DecodedRow;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Reply;
+import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.records.RecordMachine;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.replication.watches.WatchMessage.WatchRequest;
 import io.kringle.ring.Arc;
@@ -196,10 +197,10 @@ public final class WatchHub {
   }
 
   /** Releases the requests for the changed records, or all requests if the range changed. */
-  void applied(List<RecordMachine.Touched> touched) {
-    changes
-        .values()
-        .forEach(each -> touched.forEach(record -> each.update(record.key(), record.state())));
+  void applied(List<DecodedRow> touched) {
+    if (!changes.isEmpty()) {
+      changes.values().forEach(each -> touched.forEach(each::update));
+    }
     if (held.isEmpty()) {
       range = replica.range();
     } else if (!replica.range().equals(range)) {
@@ -207,10 +208,11 @@ public final class WatchHub {
       release(List.copyOf(held));
     } else {
       Set<Held> concerned = new LinkedHashSet<>();
-      for (RecordMachine.Touched record : touched) {
+      for (DecodedRow record : touched) {
         concerned.addAll(keys.getOrDefault(record.key(), Collections.emptySet()));
         prefixes.stream()
-            .filter(each -> each.request.matches(record.key()))
+            .filter(
+                each -> !StorageKeys.isReserved(record.key()) && each.request.matches(record.key()))
             .forEach(concerned::add);
       }
       release(List.copyOf(concerned));

@@ -2,12 +2,11 @@ package io.kringle.replication.watches;
 
 import io.kringle.replication.Reads;
 import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.DecodedRow;
 import io.kringle.replication.arcs.leader.LeaderDuty;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.raft.Effects;
 import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.records.RecordMachine;
 import io.kringle.ring.Id;
 import java.util.List;
 import java.util.function.Consumer;
@@ -55,8 +54,7 @@ final class WatchLeader implements LeaderDuty {
   }
 
   @Override
-  public void replied(Effects effects) {
-    List<RecordMachine.Touched> changed = effects.of(RecordMachine.Touched.class);
+  public void replied(List<DecodedRow> changed) {
     watches.applied(changed);
     hints.applied(changed);
   }

@@ -4,8 +4,8 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.messages.stored.Attachment;
 import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.RecordChecksum;
-import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -118,12 +118,15 @@ public record ClusterInspector(Cluster cluster) {
                     .map(
                         stored ->
                             keys.contains(each.key())
-                                == (stored instanceof StoredState state
-                                    && (state.value().isPresent()
-                                        || state
-                                            .attachment()
-                                            .flatMap(Attachment::alarm)
-                                            .isPresent())))
+                                == LargeRecord.stateOf(stored)
+                                    .filter(
+                                        state ->
+                                            state.value().isPresent()
+                                                || state
+                                                    .attachment()
+                                                    .flatMap(Attachment::alarm)
+                                                    .isPresent())
+                                    .isPresent())
                     .orElse(true));
   }
 

@@ -6,17 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.WriteCondition;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
-import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.ledgers.LedgerLeader;
 import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.records.RecordLeader;
 import io.kringle.replication.records.RecordMessage;
@@ -30,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Writes that nobody can carry out: refused before they are logged, harmless if one is. */
+/** Writes that nobody can carry out are refused before they are logged. */
 final class InvalidWriteTest {
   private static final OpId OP = new OpId(1, 1);
 
@@ -51,25 +48,6 @@ final class InvalidWriteTest {
         .filter(group -> group.replica.range().contains(Id.ofKey("k")))
         .findFirst()
         .orElseThrow();
-  }
-
-  @ParameterizedTest
-  @ValueSource(longs = {Long.MAX_VALUE, Long.MAX_VALUE / 1_000, Long.MIN_VALUE})
-  void aLoggedTimeToLiveOutOfRangeIsAppliedAlikeEverywhere(long seconds) {
-    RaftGroup leader = leader();
-    Write write = living(Duration.ofSeconds(seconds));
-    leader.replica.append(
-        new Entry.Put(leader.replica.term(), OP, write, leader.replica.clock.now(), 0));
-    cluster.run(Duration.ofSeconds(5));
-    assertThat(cluster.replicasAgree()).as(cluster.describe()).isTrue();
-
-    cluster.live().forEach(Cluster.Node::kill);
-    cluster.restartAll();
-
-    assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster.describe()).isTrue();
-    assertThat(cluster.replicasAgree()).isTrue();
-    assertThat(cluster.node(0).get("k").map(Versioned::value))
-        .isEqualTo(Result.ok(seconds > 0 ? Optional.of(Bytes.utf8("v")) : Optional.<Bytes>empty()));
   }
 
   @ParameterizedTest

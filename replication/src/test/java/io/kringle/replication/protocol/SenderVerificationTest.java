@@ -28,9 +28,9 @@ import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
-import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RecoveryFence;
+import io.kringle.replication.raft.ReplicaFixture;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -166,7 +166,8 @@ final class SenderVerificationTest {
             group.replica.term(),
             Optional.empty(),
             List.of(),
-            true);
+            true,
+            0);
       }
     },
     DENIAL {
@@ -246,7 +247,7 @@ final class SenderVerificationTest {
 
     private static ReplicationMessage entries(RaftGroup group, long term) {
       Write write = new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("forged")));
-      Entry entry = new Entry.Put(term, new OpId(66, 66), write, 0, 0);
+      Entry entry = ReplicaFixture.entry(term, write);
       return new LogMessage.Append(
           group.replica.arc,
           group.replica.generation(),
@@ -468,7 +469,8 @@ final class SenderVerificationTest {
             Optional.empty(),
             List.of(),
             now.marks(),
-            now.time());
+            now.time(),
+            0);
 
     ReplicationContext node = group.replica.node;
     RaftGroup read =

@@ -11,7 +11,7 @@ import io.kringle.replication.StorageSpace;
 import io.kringle.replication.Write;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.stored.Entry;
-import io.kringle.replication.messages.stored.OpId;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.List;
@@ -70,32 +70,29 @@ final class FollowerTest {
   }
 
   @Test
-  void acknowledgesEntryAtOnceAndAppliesItWhenItsRecordIsLoaded() {
-    here.disk.cache.evict("k");
+  void appliesAnEntryWithoutReadingItsRecord() {
     Write write = new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v")));
-    append(LEADER, 1, 0, 0, 2, new Entry.Noop(1), new Entry.Put(1, new OpId(1, 1), write, 0, 0));
-    assertThat(answerTo(LEADER).index()).isEqualTo(2);
-    assertThat(here.replica.applied()).isEqualTo(1);
 
-    here.world.run(here.disk.cache.loadTime);
+    append(LEADER, 1, 0, 0, 2, new Entry.Noop(1), ReplicaFixture.entry(1, write));
 
-    assertThat(answerTo(LEADER).commit()).isEqualTo(2);
     assertThat(here.replica.applied()).isEqualTo(2);
+    assertThat(here.disk.reads()).isZero();
+    assertThat(here.disk.keys()).containsExactly("k");
+    assertThat(here.disk.records()).isEqualTo(1);
   }
 
   @Test
-  void acknowledgesOnlyALimitedNumberOfEntriesBeyondAMiss() {
-    here.disk.cache.evict("k");
+  void ignoresRowsOutsideItsRange() {
     Write write = new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v")));
-    append(LEADER, 1, 0, 0, 1, new Entry.Put(1, new OpId(1, 1), write, 0, 0));
-    for (long last = 1; last <= Follower.MAX_LAG; last++) {
-      append(LEADER, 1, last, 1, last, new Entry.Noop(1));
-    }
-    assertThat(answerTo(LEADER).index()).isEqualTo(Follower.MAX_LAG);
+    Id id = Id.ofKey("k");
+    ReplicaFixture elsewhere =
+        new ReplicaFixture(new Arc(id.next(), id), List.of(LEADER), List.of());
+    elsewhere.replica.append(ReplicaFixture.entry(1, write));
 
-    here.world.run(here.disk.cache.loadTime);
+    elsewhere.applier.commitTo(1);
 
-    assertThat(answerTo(LEADER).index()).isEqualTo(Follower.MAX_LAG + 1);
+    assertThat(elsewhere.replica.applied()).isEqualTo(1);
+    assertThat(elsewhere.disk.records()).isZero();
   }
 
   @Test
@@ -174,7 +171,7 @@ final class FollowerTest {
   void followerWithFullDiskAcceptsEntriesOnlyUpToFirstPut() {
     here.node.setSpace(StorageSpace.Disk.of(SpaceLevel.FULL), 0);
     Write write = new Write("key", WriteCondition.NONE, Optional.of(Bytes.utf8("value")));
-    Entry value = new Entry.Put(1, new OpId(1, 1), write, 0, 0);
+    Entry value = ReplicaFixture.entry(1, write);
     append(LEADER, 1, 0, 0, 3, new Entry.Noop(1), value, new Entry.Noop(1));
     LogMessage.AppendReply answer = answerTo(LEADER);
     assertThat(answer.accepted()).isTrue();

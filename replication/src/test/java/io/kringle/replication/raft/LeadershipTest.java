@@ -4,15 +4,11 @@ import static io.kringle.replication.raft.ReplicaFixture.ARC;
 import static io.kringle.replication.raft.ReplicaFixture.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.WriteCondition;
-import io.kringle.common.Bytes;
-import io.kringle.replication.Write;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.stored.Entry;
-import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,23 +107,8 @@ final class LeadershipTest {
   }
 
   @Test
-  void commitWaitsForTheRecordOfAnEntry() {
-    here.disk.cache.evict("k");
-    Write write = new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v")));
-    here.replica.append(new Entry.Put(2, new OpId(1, 1), write, 0, 0));
-    here.save();
-
-    accept(A, 4, 0);
-    assertThat(here.replica.commit()).isEqualTo(3);
-
-    here.world.run(here.disk.cache.loadTime);
-    assertThat(here.replica.applied()).isEqualTo(4);
-  }
-
-  /** The first entry of the term lies beyond those whose records are loaded at one time. */
-  @Test
   void commitsLongLogOfEarlierTerm() {
-    for (int i = 0; i < Follower.MAX_LAG; i++) {
+    for (int i = 0; i < 8_192; i++) {
       here.replica.append(new Entry.Noop(2));
     }
     here.replica.enterTerm(3);

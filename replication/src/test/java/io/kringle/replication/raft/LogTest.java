@@ -9,7 +9,6 @@ import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Write;
 import io.kringle.replication.messages.stored.Entry;
-import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.Disk;
 import io.kringle.ring.Endpoint;
@@ -77,7 +76,7 @@ final class LogTest {
 
   private Log reread(long base, long baseTerm) {
     Log again = new Log(1, storage, codec, base, baseTerm);
-    again.recover();
+    again.recover(0);
     return again;
   }
 
@@ -135,10 +134,13 @@ final class LogTest {
     Write write =
         new Write("k", WriteCondition.NONE, java.util.Optional.of(Bytes.of(new byte[400_000])));
     for (int i = 1; i <= 12; i++) {
-      append(new Entry.Put(1, new OpId(1, i), write, 0, 0));
+      append(ReplicaFixture.entry(1, write));
       log.durable(save());
+      assertThat(log.isCached(i)).isTrue();
+      log.applied(i);
     }
-    assertThat(((Entry.Put) log.entry(1)).op().counter()).isEqualTo(1);
+    assertThat(log.isCached(1)).isFalse();
+    assertThat(log.entry(1)).isEqualTo(ReplicaFixture.entry(1, write));
     assertThat(log.slice(1, 1_000_000)).hasSize(2);
     assertThat(log.slice(12, 1)).hasSize(1);
     log.checkInvariants(12, 12);

@@ -2,6 +2,8 @@ package io.kringle.replication.raft;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.context.ManualWorld;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.ArcMarks;
@@ -9,13 +11,16 @@ import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Merging;
+import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
+import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.RowChange;
+import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.Disk;
 import io.kringle.replication.protocol.FakeRing;
 import io.kringle.replication.protocol.FakeRouting;
-import io.kringle.replication.records.RecordMachine;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
@@ -73,29 +78,9 @@ public final class ReplicaFixture
             disk.open(world),
             this);
     this.replica =
-        new Replica(
-            node,
-            ARC,
-            startOf(configuration),
-            this,
-            List.of(state -> new RecordMachine(state, List.of())));
+        new Replica(node, ARC, ArcMeta.startingAt(configuration, 0, 0, ArcMarks.NONE, 0), this);
     this.applier = new LogApplier(replica, this);
     ring.see(configuration.members(), List.of());
-  }
-
-  private static ArcMeta startOf(Configuration configuration) {
-    return new ArcMeta(
-        configuration,
-        0,
-        Optional.empty(),
-        0,
-        0,
-        0,
-        false,
-        Optional.empty(),
-        List.of(),
-        ArcMarks.NONE,
-        0);
   }
 
   /** One of 16 peers that stand at equal distances on the circle, in the order of their numbers. */
@@ -104,6 +89,21 @@ public final class ReplicaFixture
         Id.fromWords((long) number << (Long.SIZE - 4), 0, 0),
         new Endpoint("10.0.0.1", 1_000 + number),
         1);
+  }
+
+  /** Returns the entry that a leader makes of the first write of a key. */
+  public static Entry.Rows entry(long term, Write write) {
+    WriteOutcome outcome = new WriteOutcome.Written(1, true);
+    StoredState state =
+        StoredState.absent(ArcMarks.NONE).after(1, 0, new OpId(1, 1), 0, write, outcome);
+    boolean hasValue = write.value().isPresent();
+    RowChange row =
+        new RowChange(
+            Id.ofKey(write.key()),
+            write.key(),
+            RecordChecksum.close(Cluster.codec(), state),
+            RowChange.NEW_VERSION | (hasValue ? RowChange.INDEXED : 0));
+    return new Entry.Rows(term, 0, List.of(row), List.of(), Optional.empty(), hasValue, !hasValue);
   }
 
   /** The replica has entries of these terms after those that it had, all of them durable. */
@@ -156,12 +156,6 @@ public final class ReplicaFixture
   }
 
   @Override
-  public void loaded() {
-    follower.ifPresent(Follower::loaded);
-    leadership.ifPresent(Leadership::loaded);
-  }
-
-  @Override
   public void turnEnded() {
     leadership.ifPresent(Leadership::turnEnded);
   }
@@ -188,7 +182,7 @@ public final class ReplicaFixture
   }
 
   @Override
-  public void applied(Effects effects) {}
+  public void applied() {}
 
   @Override
   public void auditBegun(Entry.Audit audit) {}

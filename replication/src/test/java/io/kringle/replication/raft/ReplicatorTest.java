@@ -12,7 +12,6 @@ import io.kringle.replication.WritePressure;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.Entry;
-import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
@@ -206,7 +205,7 @@ final class ReplicatorTest {
   void withholdsPutsFromFollowerWithFullDisk() {
     answer(true, 6, false);
     Write write = new Write("key", WriteCondition.NONE, Optional.of(Bytes.utf8("value")));
-    here.replica.append(new Entry.Put(2, new OpId(1, 1), write, 0, 0));
+    here.replica.append(ReplicaFixture.entry(2, write));
     here.save();
     replicator.sendEntries(member);
     assertThat(sent()).isEmpty();

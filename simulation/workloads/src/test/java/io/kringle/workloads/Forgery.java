@@ -45,10 +45,20 @@ public final class Forgery {
   }
 
   private static Bytes withoutFloor(Codec codec, Bytes encoded) {
-    if (codec.decode(encoded.array()) instanceof Entry.Collect collect) {
-      List<Entry.Tombstone> gone =
-          collect.tombstones().stream().map(each -> new Entry.Tombstone(each.key(), 0, 0)).toList();
-      return Bytes.of(codec.encode(new Entry.Collect(collect.term(), gone)));
+    if (codec.decode(encoded.array()) instanceof Entry.Rows entry && entry.marks().isPresent()) {
+      ArcMarks marks = entry.marks().get();
+      ArcMarks forgetful =
+          new ArcMarks(0, 0, marks.restore(), marks.reserved(), marks.hasTransactions());
+      return Bytes.of(
+          codec.encode(
+              new Entry.Rows(
+                  entry.term(),
+                  entry.time(),
+                  entry.rows(),
+                  entry.items(),
+                  Optional.of(forgetful),
+                  entry.hasValue(),
+                  entry.isDelete())));
     }
     return encoded;
   }

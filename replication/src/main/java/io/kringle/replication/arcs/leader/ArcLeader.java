@@ -4,7 +4,6 @@ import io.kringle.replication.Reads;
 import io.kringle.replication.arcs.transfer.Audit;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Reply;
-import io.kringle.replication.raft.Effects;
 import io.kringle.replication.raft.LeaderLease;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.raft.ReadQueue;
@@ -23,6 +22,7 @@ import java.util.function.Function;
 public final class ArcLeader {
   public final Replica replica;
   public final Leadership leadership;
+  public final Overlay overlay;
   public final Proposals proposals;
 
   private final ReadQueue reads;
@@ -31,17 +31,13 @@ public final class ArcLeader {
   private final Auditor auditor;
   private final ClockCheckpointer checkpointer;
 
-  /** The index of the latest entry by which this leader closes the arc. */
-  private long closesAt;
-
-  private boolean hasEnded;
-
   public ArcLeader(
       Replica replica, Leadership leadership, List<Function<ArcLeader, LeaderDuty>> factories) {
     this.replica = replica;
     this.leadership = leadership;
     this.reads = leadership.reads;
-    this.proposals = new Proposals(replica, leadership.members);
+    this.overlay = new Overlay(replica);
+    this.proposals = new Proposals(replica, leadership.members, overlay);
     this.sweep = new Sweeper(replica, leadership, duties);
     this.auditor = new Auditor(replica, leadership);
     this.checkpointer = new ClockCheckpointer(replica, leadership, this::hasDeadline);
@@ -84,17 +80,12 @@ public final class ArcLeader {
 
   /** Whether the arc is closed to clients, or an entry that closes it is pending. */
   public boolean isClosed() {
-    return replica.marks().isClosed() || isClosing();
+    return replica.marks().isClosed() || overlay.marks().isClosed();
   }
 
   /** Whether an entry that closes the arc is pending. */
   public boolean isClosing() {
-    return closesAt > replica.applied();
-  }
-
-  /** Notes that the last entry of the log closes the arc. */
-  public void close() {
-    closesAt = replica.log.last();
+    return overlay.marks().isClosed() && !replica.marks().isClosed();
   }
 
   public int pending() {
@@ -102,13 +93,14 @@ public final class ArcLeader {
   }
 
   /** Notifies the duties and the waiting callers of applied entries. */
-  public void applied(Effects effects) {
-    for (LeaderDuty duty : duties) {
-      duty.applied(effects);
+  public void applied() {
+    List<DecodedRow> rows = overlay.takeApplied();
+    for (int i = 0; i < duties.size(); i++) {
+      duties.get(i).applied(rows);
     }
-    proposals.applied(effects.outcomes());
-    for (LeaderDuty duty : duties) {
-      duty.replied(effects);
+    proposals.applied();
+    for (int i = 0; i < duties.size(); i++) {
+      duties.get(i).replied(rows);
     }
   }
 
@@ -121,7 +113,7 @@ public final class ArcLeader {
 
   /** Ends the term, and replies to the waiting callers. */
   public void end() {
-    hasEnded = true;
+    overlay.end();
     duties.forEach(LeaderDuty::endWrites);
     proposals.end();
     duties.forEach(LeaderDuty::end);
@@ -137,7 +129,7 @@ public final class ArcLeader {
   public void admit(Id id, Runnable write, Consumer<Reply> done) {
     if (isClosed()) {
       done.accept(ClientMessage.Blocked.ofClosedArc());
-    } else if (hasEnded || !isSettled() || !replica.range().contains(id)) {
+    } else if (!isSettled() || !overlay.covers(id)) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
     } else if (leadership.transfer.isInFlight() || leadership.isMerging()) {
       leadership.transfer.hold(replica.node.callers.bind(() -> admit(id, write, done)), done);
@@ -213,7 +205,7 @@ public final class ArcLeader {
 
   private Reads inTerm(Reads rows) {
     return from -> {
-      if (!hasEnded) {
+      if (!overlay.hasEnded()) {
         rows.from(from);
       }
     };
@@ -221,7 +213,7 @@ public final class ArcLeader {
 
   private Runnable inTerm(Runnable start, Consumer<Reply> done) {
     return () -> {
-      if (hasEnded) {
+      if (overlay.hasEnded()) {
         done.accept(ClientMessage.NotLeader.UNKNOWN);
       } else {
         start.run();
@@ -231,7 +223,7 @@ public final class ArcLeader {
 
   /** Serves a read once the whole log is applied, so that it sees every admitted write. */
   public void readAfterLog(ReadQueue.Read request, Consumer<Reply> done) {
-    reads.add(request, replica.log.last(), done);
+    reads.add(request, Math.max(replica.log.last(), overlay.lastIndex()), done);
     replica.touch();
   }
 }

@@ -2,8 +2,6 @@ package io.kringle.replication.arcs.leader;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageReader;
-import io.kringle.replication.raft.Effects;
-import io.kringle.replication.raft.WriteBuffer;
 import java.util.List;
 
 /**
@@ -11,11 +9,11 @@ import java.util.List;
  * leader calls its duties in the order of their registration.
  */
 public interface LeaderDuty {
-  /** Called for applied entries, before their callers get the replies. */
-  default void applied(Effects effects) {}
+  /** Called with the applied rows of this term, before their callers get the replies. */
+  default void applied(List<DecodedRow> rows) {}
 
-  /** Called for applied entries, after their callers have got the replies. */
-  default void replied(Effects effects) {}
+  /** Called with the same rows, after their callers have got the replies. */
+  default void replied(List<DecodedRow> rows) {}
 
   /** Whether anything is waiting for the arc's clock, which must then be saved regularly. */
   default boolean hasDeadline() {
@@ -34,7 +32,7 @@ public interface LeaderDuty {
   default void dryRunSweep(StorageReader reader, List<ArcStorage.StoredRecord> rows) {}
 
   /** Looks for work in the next rows of a scan. */
-  default void sweep(List<WriteBuffer.Row> rows) {}
+  default void sweep(List<DecodedRow> rows) {}
 
   /** Forgets what it knows of the rows, because they are being replaced. */
   default void reset() {}

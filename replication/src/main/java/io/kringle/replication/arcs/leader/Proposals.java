@@ -1,31 +1,26 @@
 package io.kringle.replication.arcs.leader;
 
-import io.kringle.common.Bytes;
-import io.kringle.common.FairShare;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.context.QueueShares;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Reply;
-import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.OpId;
-import io.kringle.replication.raft.Effects;
 import io.kringle.replication.raft.Quorum;
 import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Id;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the operations that the leader has appended but not yet applied, in log order. Beyond
+ * Tracks the operations that the leader has decided but not yet applied, in log order. Beyond
  * {@value #MAX_PENDING} operations or about {@value #MAX_BYTES} bytes, and under {@link
  * WritePressure}, callers must retry. So must a token that has had its share.
  */
@@ -40,31 +35,67 @@ public final class Proposals {
   private final QueueShares shares = new QueueShares(MAX_PENDING, MAX_BYTES);
   private final Supplier<String> caller;
 
+  private final Overlay overlay;
+
   /**
    * Identifies an operation. Its sender chooses the id, so the id alone could match a request of
    * another type or for another target, whose reply would not fit.
    */
-  private record Operation(OpId id, Class<? extends Entry> type, Optional<Id> target) {}
+  public record Operation(OpId id, Class<?> type, Id target) {
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Operation op
+          && id.equals(op.id)
+          && type == op.type
+          && target.equals(op.target);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * id.hashCode() + target.hashCode();
+    }
+  }
+
+  /**
+   * What a change asks of the storage.
+   *
+   * @param addsData whether it is rejected when space has run out
+   * @param isUrgent whether it must not wait behind a backlog of other data
+   * @param isDisposable whether the ring can do without its data
+   */
+  public record Demand(boolean addsData, boolean isUrgent, boolean isDisposable) {
+    public static final Demand DATA = new Demand(true, false, false);
+    public static final Demand NONE = new Demand(false, false, false);
+  }
 
   private static final class Proposal {
     final long index;
     final int bytes;
     final String payer;
-    final Operation op;
+    final @Nullable Operation op;
+    final Supplier<Reply> reply;
     Consumer<Reply> done;
 
-    Proposal(long index, int bytes, String payer, Operation op, Consumer<Reply> done) {
+    Proposal(
+        long index,
+        int bytes,
+        String payer,
+        @Nullable Operation op,
+        Supplier<Reply> reply,
+        Consumer<Reply> done) {
       this.index = index;
       this.bytes = bytes;
       this.payer = payer;
       this.op = op;
+      this.reply = reply;
       this.done = done;
     }
   }
 
-  Proposals(Replica replica, Quorum members) {
+  Proposals(Replica replica, Quorum members, Overlay overlay) {
     this.replica = replica;
     this.members = members;
+    this.overlay = overlay;
     this.caller = replica.node.callers::token;
   }
 
@@ -78,80 +109,76 @@ public final class Proposals {
   }
 
   /** If the operation is pending, redirects its reply to this retry, and returns true. */
-  public boolean takeOver(OpId op, Class<? extends Entry> type, Id target, Consumer<Reply> done) {
-    Optional<Proposal> twin =
-        Optional.ofNullable(byOperation.get(new Operation(op, type, Optional.of(target))));
-    twin.ifPresent(
-        each -> {
-          each.done.accept(new ClientMessage.Dropped());
-          each.done = done;
-        });
-    return twin.isPresent();
-  }
-
-  /** Appends an entry for a new operation; if that is rejected, replies and returns false. */
-  public boolean propose(OpId op, Entry entry, Consumer<Reply> done) {
-    return propose(entry, FairShare.ANONYMOUS, Collections.singletonMap(op, done));
-  }
-
-  /** Appends an entry for several new operations, given in the order of the entry. */
-  public boolean propose(Entry entry, String token, Map<OpId, Consumer<Reply>> operations) {
-    String payer = shares.payer(operations.size(), caller);
-    Optional<Reply> refusal = refusal(entry, token, payer, operations.size());
-    if (refusal.isPresent()) {
-      operations.values().forEach(done -> done.accept(refusal.get()));
-      return false;
+  public boolean takeOver(Operation op, Consumer<Reply> done) {
+    Proposal twin = byOperation.get(op);
+    if (twin != null) {
+      twin.done.accept(new ClientMessage.Dropped());
+      twin.done = done;
     }
-    Bytes encoded = Bytes.of(replica.node.codec.encode(entry));
-    if (takesShare(entry)) {
-      replica.node.spaceShares.count(token, operations.size(), encoded.size());
+    return twin != null;
+  }
+
+  /** Accounts for a change that was just added to the overlay. Returns who pays for its wait. */
+  public String charge(Demand demand, String token, int operations, int bytes) {
+    if (demand.addsData()) {
+      overlay.addsData();
     }
-    replica.append(entry, encoded);
-    int share = encoded.size() / operations.size();
-    Optional<Id> target = entry.targetId();
-    operations.forEach(
-        (id, done) -> {
-          Operation op = new Operation(id, entry.getClass(), target);
-          Proposal proposal = new Proposal(replica.log.last(), share, payer, op, done);
-          inOrder.add(proposal);
-          byOperation.put(op, proposal);
-          shares.add(payer, share);
-        });
-    return true;
+    if (takesShare(demand)) {
+      replica.node.spaceShares.count(token, operations, bytes);
+    }
+    return shares.payer(operations, caller);
   }
 
-  /** Returns the reason why an entry cannot be proposed now, if any. */
-  public Optional<Reply> refusal(Entry entry, String token) {
-    return refusal(entry, token, shares.payer(1, caller), 1);
+  /**
+   * Replies once the latest change is applied. Its result rests on the overlay, so no caller may
+   * learn it earlier, even if it is a conflict.
+   */
+  public void await(
+      @Nullable Operation op,
+      String payer,
+      int bytes,
+      Supplier<Reply> reply,
+      Consumer<Reply> done) {
+    if (overlay.hasEnded()) {
+      done.accept(new ClientMessage.Dropped());
+      return;
+    }
+    Proposal proposal = new Proposal(overlay.lastIndex(), bytes, payer, op, reply, done);
+    inOrder.add(proposal);
+    if (op != null) {
+      byOperation.put(op, proposal);
+    }
+    shares.add(payer, bytes);
   }
 
-  private Optional<Reply> refusal(Entry entry, String token, String payer, int operations) {
+  /** Returns why a change cannot be proposed now, if so. Ask before the overlay is changed. */
+  public Optional<Reply> refusal(Demand demand, String token, int operations) {
     if (!members.mayReachMajority()) {
       return Optional.of(new ClientMessage.NoMajority());
     }
-    if (entry.hasValue() && !members.haveSpace()) {
+    if (demand.addsData() && !members.haveSpace()) {
       return Optional.of(outOfSpace());
     }
     Optional<String> hadShare =
-        takesShare(entry) ? replica.node.spaceShares.refusal(token) : Optional.empty();
+        takesShare(demand) ? replica.node.spaceShares.refusal(token) : Optional.empty();
     if (hadShare.isPresent()) {
       return Optional.of(new ClientMessage.OutOfSpace(hadShare.get()));
     }
-    boolean isFull = !shares.admits(payer, operations);
-    return isFull || !members.arePressuresBelow(delayingPressure(entry))
+    boolean isFull = !shares.admits(shares.payer(operations, caller), operations);
+    return isFull || !members.arePressuresBelow(delayingPressure(demand))
         ? Optional.of(new ClientMessage.Busy())
         : Optional.empty();
   }
 
-  /** Whether an entry counts against a token's share of space. Disposable data yields anyway. */
-  private boolean takesShare(Entry entry) {
-    return replica.node.spaceShares.isCounting() && entry.hasValue() && !entry.isDisposable();
+  /** Whether a change counts against a token's share of space. Disposable data yields anyway. */
+  private boolean takesShare(Demand demand) {
+    return replica.node.spaceShares.isCounting() && demand.addsData() && !demand.isDisposable();
   }
 
-  /** Returns the pressure from which an entry must wait. */
-  private static WritePressure delayingPressure(Entry entry) {
+  /** Returns the pressure from which a change must wait. */
+  private static WritePressure delayingPressure(Demand demand) {
 
-    return entry.hasValue() && !entry.isUrgent() ? WritePressure.HIGH : WritePressure.STALLED;
+    return demand.addsData() && !demand.isUrgent() ? WritePressure.HIGH : WritePressure.STALLED;
   }
 
   private ClientMessage.OutOfSpace outOfSpace() {
@@ -164,14 +191,13 @@ public final class Proposals {
   }
 
   /** Replies to the callers of applied entries. */
-  void applied(List<Effects.Outcome> outcomes) {
-    for (Effects.Outcome outcome : outcomes) {
-      if (!inOrder.isEmpty() && inOrder.peekFirst().index == outcome.index()) {
-        Proposal first = inOrder.removeFirst();
-        shares.remove(first.payer, first.bytes);
-        byOperation.remove(first.op);
-        first.done.accept(outcome.reply());
-      }
+  void applied() {
+    while (!inOrder.isEmpty() && inOrder.getFirst().index <= replica.applied()) {
+      Proposal first = inOrder.removeFirst();
+      shares.remove(first.payer, first.bytes);
+      byOperation.remove(first.op);
+      Reply reply = first.reply.get();
+      first.done.accept(reply);
     }
   }
 
@@ -181,6 +207,5 @@ public final class Proposals {
       inOrder.removeFirst().done.accept(new ClientMessage.Dropped());
     }
     byOperation.clear();
-    replica.state.rows.forgetReadAhead();
   }
 }

@@ -9,7 +9,6 @@ import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.raft.WriteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,14 +132,14 @@ public final class Sweeper {
   }
 
   private void sweep(List<ArcStorage.StoredRecord> chunk) {
-    List<WriteBuffer.Row> rows = new ArrayList<>();
+    List<DecodedRow> rows = new ArrayList<>();
     for (ArcStorage.StoredRecord item : chunk) {
       Optional<Stored> stored = RecordChecksum.open(node.codec, item.record());
       if (stored.isEmpty()) {
         replica.damaged(item.id());
         return;
       }
-      rows.add(new WriteBuffer.Row(item.id(), item.key(), stored.get()));
+      rows.add(new DecodedRow(item.id(), item.key(), stored.get()));
     }
     duties.forEach(duty -> duty.sweep(rows));
   }

@@ -31,7 +31,7 @@ import org.slf4j.Logger;
  *
  * <p>Meanwhile the replica applies nothing, does not lead and does not campaign. It still appends
  * and votes, which does not depend on records. As it stands still, it can copy the records of any
- * member that has applied at least as much: later entries skip what they find done.
+ * member that has applied at least as much: later entries overwrite them.
  *
  * <p>The damage may lie in the other half of a split that the other members have already applied;
  * see {@link DamagedSplitHalf}.
@@ -144,8 +144,7 @@ public final class Repair {
     Optional<Arc> first =
         damaged
             .filter(part -> !half.arc().contains(part.from()))
-            .map(part -> new Arc(part.from(), half.arc().from()))
-            .or(() -> half.damageInRemainder(replica));
+            .map(part -> new Arc(part.from(), half.arc().from()));
     if (first.isPresent()) {
       turnTo(first.get(), half.arc());
     } else {
@@ -198,7 +197,7 @@ public final class Repair {
             wanted.to(),
             request.after(),
             replica.isLastChunk(wanted, records),
-            replica.applied(),
+            Math.max(replica.applied(), replica.copied()),
             SnapshotMessage.Item.of(records)));
   }
 
@@ -224,7 +223,8 @@ public final class Repair {
     removeOwn(part, reply, batch);
     node.keyIndex.putRecords(batch, reply.records());
     node.dataReplaced(replica.range());
-    node.storage.commit(batch, replica::checked);
+    replica.copiedAt(reply.applied());
+    replica.write(batch);
     if (!replica.isAlive()) {
       return;
     }

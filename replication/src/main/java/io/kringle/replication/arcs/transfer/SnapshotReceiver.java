@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 
 /**
  * Installs a Raft snapshot of the records of a key range. The sender keeps applying while it reads,
- * so the snapshot is fuzzy: each record's index shows which entries it reflects, and the log after
- * the snapshot's index does the rest. A replica leads only with every committed entry in its log,
- * hence never with a partial state.
+ * so the snapshot is fuzzy: each chunk names the last entry that it may reflect, and the records
+ * are right once the log is replayed that far. A replica leads only with every committed entry in
+ * its log, hence never with a partial state.
  *
  * <p>Records arrive in order, and the last key is persisted with each chunk. The next leader, or
  * this replica after a restart, resumes from there.
@@ -137,6 +137,7 @@ public final class SnapshotReceiver {
   private void store(SnapshotMessage.Chunk chunk) {
     ArcStorage.Batch batch = node.storage.batch();
     node.keyIndex.putRecords(batch, chunk.records());
+    replica.copiedAt(chunk.applied());
     if (chunk.last()) {
       replica.installed();
       node.dataReplaced(replica.range());

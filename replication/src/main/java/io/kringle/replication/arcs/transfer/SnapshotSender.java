@@ -286,7 +286,8 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
             indexTerm,
             after,
             SnapshotMessage.Item.of(chunk),
-            replica.isLastChunk(arc, chunk)));
+            replica.isLastChunk(arc, chunk),
+            Math.max(replica.applied(), replica.copied())));
     return size;
   }
 }

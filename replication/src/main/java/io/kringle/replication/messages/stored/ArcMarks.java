@@ -2,6 +2,7 @@ package io.kringle.replication.messages.stored;
 
 import io.kringle.replication.Epochs;
 import io.kringle.ring.Message;
+import io.kringle.spi.RestorePlan;
 import java.util.Optional;
 
 /**
@@ -17,7 +18,7 @@ import java.util.Optional;
  * @param purgedVersion the highest version that any of them had
  * @param restore the arc's restore from a backup, which skips versions too
  * @param reserved the epochs of the latest range that was declared empty, in case it is lost again
- * @param hasTransactions whether a transaction has ever tried to prepare a record of the arc, or a
+ * @param hasTransactions whether a transaction has ever tried to write a record of the arc, or a
  *     write has had an attachment; backups then need a cut
  */
 public record ArcMarks(
@@ -33,7 +34,8 @@ public record ArcMarks(
   /** Tells an operator why an arc {@link #isClosed}. */
   public static final String WHY_CLOSED = "closed until the restore from a backup is finished";
 
-  public ArcMarks raisedBy(Entry.Tombstone tombstone) {
+  /** Returns the marks after a tombstone is purged. */
+  public ArcMarks raisedBy(StoredState tombstone) {
     return new ArcMarks(
         Math.max(purgedIndex, tombstone.index()),
         Math.max(purgedVersion, tombstone.version()),
@@ -70,22 +72,22 @@ public record ArcMarks(
   }
 
   /** Returns the marks after a step of a restore. A step out of turn has no effect. */
-  public ArcMarks after(Entry.MarkRestore entry) {
-    Optional<RestoreMark> closed = Optional.of(new RestoreMark(entry.plan(), false));
+  public ArcMarks after(RestorePlan plan, RestoreMark.Step step) {
+    Optional<RestoreMark> closed = Optional.of(new RestoreMark(plan, false));
     Optional<RestoreMark> next =
-        switch (entry.step()) {
+        switch (step) {
           case CHECK, RESERVE, VERIFY -> restore;
           case CLOSE -> restore.or(() -> closed);
           case CANCEL -> restore.equals(closed) ? Optional.empty() : restore;
           case FINISH ->
-              restore.equals(closed) ? Optional.of(new RestoreMark(entry.plan(), true)) : restore;
+              restore.equals(closed) ? Optional.of(new RestoreMark(plan, true)) : restore;
         };
-    Epochs planned = new Epochs(entry.plan().versionBase(), entry.plan().recoveries());
+    Epochs planned = new Epochs(plan.versionBase(), plan.recoveries());
     return new ArcMarks(
         purgedIndex,
         purgedVersion,
         next,
-        entry.step() == RestoreMark.Step.RESERVE ? reserved.max(planned) : reserved,
+        step == RestoreMark.Step.RESERVE ? reserved.max(planned) : reserved,
         hasTransactions);
   }
 

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param splits the arc's past splits, oldest first
  * @param marks as of {@code applied}
  * @param time a lower bound of the arc's clock
+ * @param copied the records that came from other replicas may reflect the entries up to this index
  */
 public record ArcMeta(
     Configuration configuration,
@@ -30,7 +31,8 @@ public record ArcMeta(
     Optional<String> cursor,
     List<PastSplit> splits,
     ArcMarks marks,
-    long time)
+    long time,
+    long copied)
     implements Message {
   public ArcMeta {
     splits = List.copyOf(splits);
@@ -53,7 +55,8 @@ public record ArcMeta(
         Optional.empty(),
         splits,
         marks,
-        time);
+        time,
+        0);
   }
 
   /** Returns the metadata of an empty replica that waits for a snapshot. */
@@ -69,6 +72,7 @@ public record ArcMeta(
         Optional.empty(),
         List.of(),
         ArcMarks.NONE,
+        0,
         0);
   }
 
@@ -86,6 +90,7 @@ public record ArcMeta(
         Optional.empty(),
         List.of(),
         marks,
-        time);
+        time,
+        0);
   }
 }

@@ -1,15 +1,12 @@
 package io.kringle.replication.messages.stored;
 
-import io.kringle.Retention;
-import io.kringle.common.Bytes;
-import io.kringle.replication.CollectionKind;
-import io.kringle.replication.Edit;
+import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
-import io.kringle.replication.Write;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.spi.RestorePlan;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,74 +26,17 @@ public sealed interface Entry extends Message {
 
   /** Returns whether the entry adds data, and so is rejected when space has run out. */
   default boolean hasValue() {
-    return this instanceof AddItems
-        || this instanceof RestoreRow
-        || (this instanceof ChangeCollection change && change.addsData())
-        || (this instanceof Put put
-            && (put.write().value().isPresent()
-                || put.write().is(Edit.Increment.class)
-                || put.write().is(Edit.RaiseFence.class)));
+    return false;
   }
 
   /** Returns whether the entry adds, changes or removes data. */
   default boolean changesRecords() {
-    return isDelete() || targetId().isPresent();
-  }
-
-  /** Returns whether an arc with this entry is in use: it changes data, or begins a restore. */
-  default boolean isData() {
-    return changesRecords() || this instanceof MarkRestore;
+    return false;
   }
 
   /** Returns whether the entry removes data. */
   default boolean isDelete() {
-    return this instanceof Expire
-        || this instanceof Collect
-        || this instanceof KeepItems
-        || (this instanceof ChangeCollection change && !change.removed().isEmpty())
-        || (this instanceof Put put
-            && put.write().value().isEmpty()
-            && (put.write().edit().isEmpty() || put.write().is(Edit.Prepare.class)));
-  }
-
-  /**
-   * Whether earlier entries must be stored and reported first: watchers must hear of a deletion
-   * before its tombstone goes.
-   */
-  default boolean startsBatch() {
-    return this instanceof Collect;
-  }
-
-  /** Whether the entry changes data that the ring can do without. */
-  default boolean isDisposable() {
-    return this instanceof ChangeCollection change
-        && CollectionKind.of(change.collection()).isDisposable();
-  }
-
-  /** Whether the entry must not wait behind a backlog of other data. */
-  default boolean isUrgent() {
-    return this instanceof ChangeCollection change
-        && CollectionKind.of(change.collection()).isUrgent();
-  }
-
-  /** Returns the id of the single record, ledger or collection that the entry changes, if any. */
-  default Optional<Id> targetId() {
-    if (this instanceof Put put) {
-      return Optional.of(Id.ofKey(put.write().key()));
-    }
-    if (this instanceof Expire expire) {
-      return Optional.of(Id.ofKey(expire.key()));
-    }
-    if (this instanceof RestoreRow restore) {
-      return Optional.of(StorageKeys.of(restore.key()).id());
-    }
-    if (this instanceof AddItems items) {
-      return Optional.of(items.ledger());
-    }
-    if (this instanceof ChangeCollection change) {
-      return Optional.of(change.collection());
-    }
-    return this instanceof KeepItems keep ? Optional.of(keep.ledger()) : Optional.empty();
+    return false;
   }
 
   /** Returns the arc's time of the entry; 0 if it has none. */
@@ -110,80 +50,71 @@ public sealed interface Entry extends Message {
   /** Persists the arc's clock and changes nothing else. */
   record Tick(long term, long time) implements Entry {}
 
-  /** A write to a key, whose condition is evaluated when it is applied. */
-  record Put(long term, OpId op, Write write, long time, long endedBefore) implements Entry {}
-
-  /** Turns a record into a tombstone if it has expired at {@code time}. */
-  record Expire(long term, String key, long time) implements Entry {}
-
   /**
-   * Removes tombstones. No entry changes such a record between its last change and this entry, so
-   * all replicas remove the same ones.
-   */
-  record Collect(long term, List<Tombstone> tombstones) implements Entry {
-    public Collect {
-      tombstones = List.copyOf(tombstones);
-    }
-  }
-
-  /** A tombstone, with its version and the index of its last change. */
-  record Tombstone(String key, long version, long index) {}
-
-  /** Makes every replica send the leader its digests as of this entry. */
-  record Audit(long term, long round) implements Entry {}
-
-  /**
-   * Appends consecutive items to a ledger, and trims the items before {@code first}.
+   * Changes stored data atomically. The leader has made all decisions, so the entry holds only
+   * their results, which a replica stores without reading anything.
    *
-   * @param ops one operation id per payload
-   * @param epoch the number of recoveries of the arc when the entry was proposed
+   * @param rows at most one for each key
+   * @param items in the order of their changes
+   * @param marks the new marks of the arc, if they have changed
    */
-  record AddItems(
-      long term, Id ledger, List<OpId> ops, List<Bytes> payloads, long time, long first, int epoch)
-      implements Entry {
-    public AddItems {
-      ops = List.copyOf(ops);
-      payloads = List.copyOf(payloads);
-      FieldRanges.items(ops, payloads);
-    }
-  }
-
-  /** Trims the items of a ledger before {@code first}, and optionally sets its retention. */
-  record KeepItems(long term, Id ledger, Optional<Retention> retention, long first)
-      implements Entry {}
-
-  /**
-   * Changes items of a collection atomically. The leader has made all decisions, knowing its
-   * earlier proposals, so the entry holds only the resulting state. Applying it twice, or over a
-   * later state, is harmless.
-   *
-   * @param addsData see {@link ItemCollections.Change#addsData}
-   */
-  record ChangeCollection(
+  record Rows(
       long term,
-      Id collection,
-      List<ItemCollections.Item> puts,
-      List<String> removed,
       long time,
-      boolean addsData)
+      List<RowChange> rows,
+      List<Items> items,
+      Optional<ArcMarks> marks,
+      boolean hasValue,
+      boolean isDelete)
       implements Entry {
-    public ChangeCollection {
+    public Rows {
+      rows = List.copyOf(rows);
+      items = List.copyOf(items);
+    }
+
+    @Override
+    public boolean changesRecords() {
+      return !rows.isEmpty() || !items.isEmpty();
+    }
+
+    /** Adds the changes within a range to a batch, and returns the size of their values. */
+    public int writeTo(ArcStorage.Batch batch, Codec codec, Arc range, long index) {
+      int bytes = 0;
+      for (int i = 0; i < rows.size(); i++) {
+        bytes += range.contains(rows.get(i).id()) ? rows.get(i).writeTo(batch) : 0;
+      }
+      for (int i = 0; i < items.size(); i++) {
+        bytes +=
+            range.contains(items.get(i).collection())
+                ? items.get(i).writeTo(batch, codec, index)
+                : 0;
+      }
+      return bytes;
+    }
+  }
+
+  /** Rows of one collection. They may be tiny and many, so they share their id and key prefix. */
+  record Items(Id collection, List<ItemCollections.Item> puts, List<String> removed) {
+    public Items {
       puts = List.copyOf(puts);
       removed = List.copyOf(removed);
     }
+
+    private int writeTo(ArcStorage.Batch batch, Codec codec, long index) {
+      String prefix = StorageKeys.ofCollectionItem(collection, "");
+      int bytes = 0;
+      for (ItemCollections.Item item : puts) {
+        Stored stored = new Stored.CollectionItem(index, item.value());
+        batch.putRecord(collection, prefix + item.key(), RecordChecksum.close(codec, stored));
+        bytes += item.value().size();
+      }
+      removed.forEach(key -> batch.removeRecord(collection, prefix + key));
+      return bytes;
+    }
   }
 
-  /**
-   * Stores one row of a backup, whose times and version the leader has converted.
-   *
-   * @param value encoded as in storage, with its checksum
-   * @param mergedFrom the version that a merged record had in the backup; 0 for any other row
-   */
-  record RestoreRow(long term, String key, Bytes value, long time, long mergedFrom)
-      implements Entry {}
-
-  /** Closes the arc for a restore, or opens it again. */
-  record MarkRestore(long term, RestorePlan plan, RestoreMark.Step step) implements Entry {}
+  /** Makes every replica send the leader its digests as of this entry. */
+  record Audit(long term, long round) implements Entry {}
 
   /** Changes the membership; {@code by} is the proposing leader. */
   record ChangeMembers(long term, Peer by, List<Peer> voters, List<Peer> learners)

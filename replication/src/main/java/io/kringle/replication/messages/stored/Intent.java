@@ -63,8 +63,33 @@ public record Intent(
     return new Intent(transaction, primary, others, time, version, Optional.empty(), isCommitted);
   }
 
+  /** Returns the staged value; empty for a delete. */
+  public Optional<Bytes> value() {
+    return write.flatMap(Write::value);
+  }
+
+  /** Returns a copy that stages another value. If the value is lost, the write has no effect. */
+  Intent staging(Optional<Bytes> other) {
+    Optional<Write> staged =
+        value().isEmpty()
+            ? write
+            : write
+                .filter(any -> other.isPresent())
+                .map(
+                    old ->
+                        new Write(
+                            old.key(),
+                            old.condition(),
+                            other,
+                            old.timeToLive(),
+                            old.contentType(),
+                            old.edit(),
+                            old.token()));
+    return new Intent(transaction, primary, others, time, version, staged, isCommitted);
+  }
+
   /** Returns the size of the staged value. */
   public int valueBytes() {
-    return write.flatMap(Write::value).map(Bytes::size).orElse(0);
+    return value().map(Bytes::size).orElse(0);
   }
 }

@@ -12,14 +12,18 @@ import java.util.zip.CRC32C;
 
 /**
  * Protects a key-value record with a checksum, for storage and transfer. The encoding is four bytes
- * of CRC-32C (RFC 3720, appendix B.4), then the record. Reading detects corruption.
+ * of CRC-32C (RFC 3720, appendix B.4), a byte that marks a {@link LargeRecord}, then the record.
+ * Reading detects corruption.
  */
 public final class RecordChecksum {
+  private static final int HEADER_BYTES = Integer.BYTES + 1;
+
   private RecordChecksum() {}
 
   /** Encodes a record with its checksum. */
   public static Bytes close(Codec codec, Stored state) {
-    byte[] bytes = codec.encode(Integer.BYTES, state);
+    byte[] bytes = codec.encode(HEADER_BYTES, state);
+    bytes[Integer.BYTES] = (byte) (state instanceof LargeRecord ? 1 : 0);
     ByteBuffer.wrap(bytes).putInt(checksum(bytes));
     return Bytes.of(bytes);
   }
@@ -30,7 +34,7 @@ public final class RecordChecksum {
       return Optional.empty();
     }
     try {
-      return codec.decode(sealed.array(), Integer.BYTES) instanceof Stored state
+      return codec.decode(sealed.array(), HEADER_BYTES) instanceof Stored state
           ? Optional.of(state)
           : Optional.empty();
     } catch (MalformedMessageException malformed) {
@@ -38,9 +42,14 @@ public final class RecordChecksum {
     }
   }
 
+  /** Whether a row refers to further rows, without decoding it. */
+  public static boolean isLarge(Bytes sealed) {
+    return sealed.size() > HEADER_BYTES && sealed.array()[Integer.BYTES] != 0;
+  }
+
   public static boolean isIntact(Bytes sealed) {
     byte[] bytes = sealed.array();
-    return bytes.length >= Integer.BYTES && ByteBuffer.wrap(bytes).getInt() == checksum(bytes);
+    return bytes.length >= HEADER_BYTES && ByteBuffer.wrap(bytes).getInt() == checksum(bytes);
   }
 
   /** Returns the id of the first row whose checksum is wrong. */

@@ -18,13 +18,14 @@ public final class StorageKeys {
   private static final String LEDGER = Names.RESERVED;
   private static final int HEX = 2 * Id.BYTES;
   private static final String COLLECTION = LEDGER + "s";
+  private static final String VALUE = LEDGER + "v";
 
   /** Sorts after the keys of all items of a collection. */
   private static final String AFTER_COLLECTION = LEDGER + "t";
 
-  /** Matches the key of a ledger, a ledger item or a collection item. */
+  /** Matches the key of a ledger, a ledger item, a collection item or a large value. */
   private static final Pattern RESERVED_KEY =
-      Pattern.compile(LEDGER + "s?([0-9a-f]{" + HEX + "})(?:.*)", Pattern.DOTALL);
+      Pattern.compile(LEDGER + "[sv]?([0-9a-f]{" + HEX + "})(?:.*)", Pattern.DOTALL);
 
   private StorageKeys() {}
 
@@ -40,6 +41,15 @@ public final class StorageKeys {
   /** Returns the key of the batch that starts at an item. Batches sort in order, after the head. */
   public static String ofItem(Id ledger, long sequence) {
     return ofLedger(ledger) + HexFormat.of().toHexDigits(sequence);
+  }
+
+  /** Returns the key of a value of a {@link LargeRecord}. */
+  public static String ofValue(Id record, long number) {
+    return VALUE + record + HexFormat.of().toHexDigits(number);
+  }
+
+  public static boolean isValue(String key) {
+    return key.startsWith(VALUE);
   }
 
   /** Returns the storage key of a collection item. These sort like the items' own keys. */

@@ -8,8 +8,8 @@ import io.kringle.ring.Message;
  * map (collection).
  */
 public sealed interface Stored extends Message
-    permits StoredState, LedgerHead, LedgerItems, Stored.CollectionItem {
-  /** Returns the log index of the last change; all entries up to it have taken effect. */
+    permits StoredState, LedgerHead, LedgerItems, LargeRecord, Stored.Value, Stored.CollectionItem {
+  /** Returns the log index of the last change. */
   long index();
 
   /** Whether the sorted index of a node's keys lists the key of this value. */
@@ -19,4 +19,7 @@ public sealed interface Stored extends Message
 
   /** An item of an item collection. */
   record CollectionItem(long index, Bytes value) implements Stored {}
+
+  /** A value of a {@link LargeRecord}. */
+  record Value(long index, Bytes bytes) implements Stored {}
 }

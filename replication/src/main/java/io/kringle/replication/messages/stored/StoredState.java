@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The form in which a replica stores a key-value record. Each replica creates one per write, so the
+ * The form in which a replica stores a key-value record. The leader creates one per write, so the
  * code avoids iterators.
  *
  * <p>It remembers the operations that may be retried, so that each takes effect once. Invariant:
@@ -29,7 +29,7 @@ import java.util.Optional;
  *       #mayForget}).
  * </ul>
  *
- * @param index log index of the last entry that touched it; entries up to it have taken effect
+ * @param index log index of the last entry that touched it
  * @param changed log index of the entry that created this version
  * @param version 0 if all writes so far failed their condition
  * @param value empty for a tombstone
@@ -153,11 +153,6 @@ public record StoredState(
     return attachment.isEmpty() ? 0 : attachment.get().data().size();
   }
 
-  /** Whether the write must wait for the transaction that has an intent here. */
-  public boolean blocks(Write write) {
-    return intent.isPresent() && !write.is(Edit.Settle.class);
-  }
-
   /** Returns the log index of the last entry that a watch must hear of. */
   public long announced() {
     return intent.isPresent() ? index : changed;
@@ -175,7 +170,7 @@ public record StoredState(
         : this;
   }
 
-  /** Returns the outcome that a write would have now, unless an intent {@link #blocks} it. */
+  /** Returns the outcome that a write would have now, if it need not wait for an intent. */
   public WriteOutcome evaluate(Write write, ArcMarks marks) {
     if (write.edit().orElse(null) instanceof Edit.Settle settle) {
       return new WriteOutcome.Settled(
@@ -237,44 +232,42 @@ public record StoredState(
    * Returns the state after an operation. A conflict is remembered too, or a retry might succeed
    * after the first attempt was answered.
    */
-  public StoredState after(long entryIndex, Entry.Put put, WriteOutcome outcome) {
-    long ended = Math.max(put.endedBefore(), endedBefore(put.op()));
+  public StoredState after(
+      long entryIndex, long now, OpId op, long endedBefore, Write write, WriteOutcome outcome) {
+    long ended = Math.max(endedBefore, endedBefore(op));
     List<CompletedOp> remembered = new ArrayList<>(done.size() + 1);
     for (int i = 0; i < done.size(); i++) {
       CompletedOp each = done.get(i);
-      if (!each.isOf(put.op()) || each.op().counter() >= ended) {
+      if (!each.isOf(op) || each.op().counter() >= ended) {
         remembered.add(each);
       }
     }
-    remembered.add(new CompletedOp(put.op(), entryIndex, outcome, ended));
+    remembered.add(new CompletedOp(op, entryIndex, outcome, ended));
     long lost = forgotten;
-    int window = window(put.write(), outcome);
+    int window = window(write, outcome);
     while (remembered.size() > window) {
       lost = remembered.remove(0).index();
     }
-    Write write = put.write();
-    StoredState touched =
-        touched(entryIndex, put.time(), remembered, lost, fenceAfter(write, outcome));
+
+    StoredState touched = touched(entryIndex, now, remembered, lost, fenceAfter(write, outcome));
     if (outcome instanceof WriteOutcome.Incremented sum) {
       Optional<Bytes> counter = Optional.of(CounterValue.encode(sum.value()));
-      long end = value.isPresent() ? expires : end(write, put.time());
+      long end = value.isPresent() ? expires : end(write, now);
       return touched.next(sum.version(), counter, end, contentType);
     }
     Edit edit = write.edit().orElse(null);
     if (edit instanceof Edit.Settle settle) {
-      return touched.settled(write.key(), settle, put.time());
+      return touched.settled(write.key(), settle, now);
     }
     if (!(outcome instanceof WriteOutcome.Written written)) {
       return touched;
     }
     if (edit instanceof Edit.Attach attach) {
-      return touched
-          .written(write, written.version(), put.time())
-          .attached(Attachment.of(attach, put.time()));
+      return touched.written(write, written.version(), now).attached(Attachment.of(attach, now));
     }
     return edit instanceof Edit.Prepare prepare
-        ? touched.with(Optional.of(Intent.of(prepare, write, put.time(), written.version())))
-        : touched.written(write, written.version(), put.time());
+        ? touched.with(Optional.of(Intent.of(prepare, write, now, written.version())))
+        : touched.written(write, written.version(), now);
   }
 
   private StoredState written(Write write, long number, long now) {

@@ -4,6 +4,7 @@ import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.ItemPrefetcher;
@@ -11,27 +12,25 @@ import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.Overlay;
 import io.kringle.replication.arcs.leader.Proposals;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Reply;
-import io.kringle.replication.messages.DataReply.WriteReply;
 import io.kringle.replication.messages.stored.CollectionClock;
 import io.kringle.replication.messages.stored.Entry;
-import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.RowRead;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.Stored.CollectionItem;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.raft.WriteBuffer;
 import io.kringle.replication.service.collections.CollectionMessage.CollectionRejected;
 import io.kringle.replication.service.collections.CollectionMessage.CollectionRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +39,8 @@ import java.util.function.Consumer;
 /** Reads and changes the replicated sorted maps (collections) of a key range, at its leader. */
 public final class ArcCollections {
   private static final int MAX_CACHED_CLOCKS = 4_096;
+  private static final int ENVELOPE_BYTES = 32;
+  private static final Reply COMMITTED = new CollectionMessage.CollectionReply(Bytes.EMPTY);
 
   final CollectionHandlers handlers;
   final ItemReader itemReader;
@@ -47,6 +48,7 @@ public final class ArcCollections {
   private final Replica replica;
   private final Leadership leadership;
   private final Proposals proposals;
+  private final Overlay overlay;
   private final RequestSlots slots;
   private final Suspensions suspensions;
   private final CollectionEraser eraser;
@@ -60,6 +62,7 @@ public final class ArcCollections {
     this.replica = leader.replica;
     this.leadership = leader.leadership;
     this.proposals = leader.proposals;
+    this.overlay = leader.overlay;
     this.slots = new RequestSlots(replica.node.world);
     this.suspensions = new Suspensions(replica, this, slots);
     this.eraser = new CollectionEraser(replica, leadership, this);
@@ -244,22 +247,26 @@ public final class ArcCollections {
     }
   }
 
-  /** Appends a change of the leader's own, unless reading a corrupt item has ended the term. */
+  /**
+   * Appends a change of the leader's own, unless the term has ended or the collection moves away.
+   */
   void append(Id collection, List<ItemCollections.Item> puts, List<String> removed) {
-    if (replica.isLeader()) {
-      long now = replica.clock.now();
-      replica.append(
-          new Entry.ChangeCollection(replica.term(), collection, puts, removed, now, false));
+    if (overlay.covers(collection)) {
+      put(overlay, collection, new ItemCollections.Change(puts, removed));
     }
   }
 
+  /** Adds a change to the next log entry, and returns an upper bound of its size. */
+  public static int put(Overlay overlay, Id collection, ItemCollections.Change change) {
+    int bytes = ENVELOPE_BYTES + (int) change.bytes();
+    overlay.reserve(bytes);
+    overlay.count(bytes);
+    overlay.put(new Entry.Items(collection, change.puts(), change.removed()));
+    return bytes;
+  }
+
   boolean hasPendingChange(Id collection) {
-    return replica
-        .unapplied()
-        .anyMatch(
-            entry ->
-                entry instanceof Entry.ChangeCollection change
-                    && change.collection().equals(collection));
+    return overlay.changes(collection);
   }
 
   /** Drops the unanswered requests, the suspensions and the cached clocks. */
@@ -271,9 +278,8 @@ public final class ArcCollections {
   }
 
   /** Proposes a change, as {@link ItemCollections#change} specifies. */
-  Optional<Failure> change(
-      OpId op, Id collection, ItemCollections.Change change, Consumer<Boolean> done) {
-    if (!leadership.mayPropose()) {
+  Optional<Failure> change(Id collection, ItemCollections.Change change, Consumer<Boolean> done) {
+    if (!leadership.mayPropose() || !overlay.covers(collection)) {
       return refused(
           Failure.Kind.UNAVAILABLE,
           "the key's range is moving to another leader or merging with a neighbouring range;"
@@ -296,15 +302,9 @@ public final class ArcCollections {
     boolean addsData =
         change.addsData()
             || (replica.node.spaceLevel() == SpaceLevel.FULL && change.removed().isEmpty());
-    Entry entry =
-        new Entry.ChangeCollection(
-            replica.term(),
-            collection,
-            change.puts(),
-            change.removed(),
-            replica.clock.now(),
-            addsData);
-    Optional<Reply> refusal = proposals.refusal(entry, change.token());
+    CollectionKind kind = CollectionKind.of(collection);
+    Proposals.Demand demand = new Proposals.Demand(addsData, kind.isUrgent(), kind.isDisposable());
+    Optional<Reply> refusal = proposals.refusal(demand, change.token(), 1);
     if (refusal.isPresent()) {
       if (refusal.get() instanceof ClientMessage.OutOfSpace outOfSpace) {
         return refused(Failure.Kind.NO_SPACE, outOfSpace.message());
@@ -315,9 +315,14 @@ public final class ArcCollections {
               Failure.Kind.UNAVAILABLE,
               "a majority of the replicas is unreachable, so the change cannot be committed");
     }
-    Consumer<Reply> decided = reply -> done.accept(reply instanceof WriteReply);
+
     handlers.changeReplica(
-        () -> proposals.propose(entry, change.token(), Collections.singletonMap(op, decided)));
+        () -> {
+          int bytes = put(overlay, collection, change);
+          String payer = proposals.charge(demand, change.token(), 1, bytes);
+          proposals.await(
+              null, payer, bytes, () -> COMMITTED, reply -> done.accept(COMMITTED.equals(reply)));
+        });
     return Optional.empty();
   }
 
@@ -331,10 +336,11 @@ public final class ArcCollections {
 
   /** Returns an item. If it is corrupt, returns empty, and this node steps down. */
   Optional<Bytes> item(Id collection, String key) {
-    WriteBuffer.Found<CollectionItem> found =
-        new WriteBuffer(itemReader.source(), replica.node.codec)
-            .stored(
-                CollectionItem.class, collection, StorageKeys.ofCollectionItem(collection, key));
+    RowRead<CollectionItem> found =
+        RowRead.of(
+            replica.node.codec,
+            CollectionItem.class,
+            itemReader.source().record(collection, StorageKeys.ofCollectionItem(collection, key)));
     if (found.isDamaged()) {
       damaged(collection);
     }

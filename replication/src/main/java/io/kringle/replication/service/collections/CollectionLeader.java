@@ -4,6 +4,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Reads;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.DecodedRow;
 import io.kringle.replication.arcs.leader.LeaderDuty;
 import io.kringle.replication.context.QueueShares;
 import io.kringle.replication.messages.ClientMessage;
@@ -12,7 +13,6 @@ import io.kringle.replication.messages.stored.CollectionClock;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.raft.WriteBuffer;
 import io.kringle.replication.service.collections.CollectionMessage.CollectionReply;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -106,9 +106,9 @@ final class CollectionLeader implements LeaderDuty {
   }
 
   @Override
-  public void sweep(List<WriteBuffer.Row> rows) {
+  public void sweep(List<DecodedRow> rows) {
     Set<Id> found = new LinkedHashSet<>();
-    for (WriteBuffer.Row row : rows) {
+    for (DecodedRow row : rows) {
       if (CollectionClock.isClock(row.key())) {
         collections.removeUnusedClock(row.id());
       } else if (row.value() instanceof Stored.CollectionItem) {

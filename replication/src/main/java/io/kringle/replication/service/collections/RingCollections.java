@@ -17,7 +17,6 @@ import io.kringle.replication.Suspension;
 import io.kringle.replication.context.Prefetch;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.replication.requests.OperationServer;
@@ -39,27 +38,24 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
   private final ReplicationContext node;
   private final OperationClient client;
   private final OperationServer server;
-  private final long session;
 
   /** Defers callbacks, which would otherwise run within the code of a local handler. */
   private final DeferredCalls callbacks;
-
-  private long changes;
 
   public RingCollections(OperationClient client) {
     this.node = client.node;
     this.client = client;
     this.server = client.server;
-    this.session = node.world.random().nextLong();
+
     this.callbacks = new DeferredCalls(node.world);
     this.handlers = new CollectionHandlers(node.world);
     this.itemReader = new ItemReader(node.storage);
   }
 
-  /** Registers the state machine, the leader and the requests. */
+  /** Registers the leader and the requests. */
   public void register() {
     node.onLeadershipChanged(handlers::leadershipChanged);
-    server.groups.subjects.addMachine(CollectionMachine::new);
+
     server.groups.subjects.addDuty(leader -> new CollectionLeader(leader, handlers, itemReader));
     server.onLeader(
         CollectionMessage.CollectionRequest.class,
@@ -151,8 +147,8 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
       String reason = "this node is not the leader of the key range that stores the collection";
       return Optional.of(Failure.of(Failure.Kind.UNAVAILABLE, reason));
     }
-    OpId op = new OpId(session, changes++);
-    return here.get().change(op, collection, change, ok -> callbacks.add(() -> done.accept(ok)));
+
+    return here.get().change(collection, change, ok -> callbacks.add(() -> done.accept(ok)));
   }
 
   @Override

@@ -12,19 +12,22 @@ import org.junit.jupiter.api.Test;
 /** What a record remembers. */
 final class StoredStateTest {
 
-  private static Entry.Put put(long counter) {
-    return put(new OpId(7, counter), 0);
-  }
-
-  private static Entry.Put put(OpId op, long endedBefore) {
+  private static StoredState after(
+      StoredState state, long index, OpId op, long endedBefore, WriteOutcome outcome) {
     Write write = new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v" + op.counter())));
-    return new Entry.Put(1, op, write, 0, endedBefore);
+    return state.after(index, 0, op, endedBefore, write, outcome);
   }
 
   private static StoredState afterPuts(int count) {
     StoredState state = StoredState.absent(ArcMarks.NONE);
     for (int i = 1; i <= count; i++) {
-      state = state.after(10L * i, put(i), state.evaluate(WriteCondition.NONE, ArcMarks.NONE));
+      state =
+          after(
+              state,
+              10L * i,
+              new OpId(7, i),
+              0,
+              state.evaluate(WriteCondition.NONE, ArcMarks.NONE));
     }
     return state;
   }
@@ -46,9 +49,11 @@ final class StoredStateTest {
   }
 
   private static StoredState then(StoredState state, OpId op, long endedBefore) {
-    return state.after(
+    return after(
+        state,
         state.index() + 10,
-        put(op, endedBefore),
+        op,
+        endedBefore,
         state.evaluate(WriteCondition.NONE, ArcMarks.NONE));
   }
 
@@ -85,7 +90,7 @@ final class StoredStateTest {
   void conflictLeavesValueUnchangedButRecordsOutcome() {
     StoredState before = afterPuts(2);
     WriteOutcome conflict = before.evaluate(WriteCondition.version(1), ArcMarks.NONE);
-    StoredState after = before.after(30, put(3), conflict);
+    StoredState after = after(before, 30, new OpId(7, 3), 0, conflict);
     assertThat(conflict).isEqualTo(new WriteOutcome.Conflict(2, true));
     assertThat(after.versioned(0)).isEqualTo(before.versioned(0));
     assertThat(after.outcomeOf(new OpId(7, 3))).contains(conflict);

@@ -3,6 +3,8 @@ package io.kringle.workloads.transactions;
 import io.kringle.node.NodeStack;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.messages.stored.Intent;
+import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.sim.Figure;
@@ -150,11 +152,13 @@ public final class TransactionsDriver implements Driver {
       for (ArcStatus arc : member.arcs()) {
         for (ArcStorage.StoredRecord stored :
             member.storage().scan(arc.arc(), Optional.empty(), Integer.MAX_VALUE)) {
-          if (RecordChecksum.open(context.codec(), stored.record()).orElse(null)
-                  instanceof StoredState state
-              && state.intent().isPresent()) {
+          Optional<Intent> intent =
+              RecordChecksum.open(context.codec(), stored.record())
+                  .flatMap(LargeRecord::stateOf)
+                  .flatMap(StoredState::intent);
+          if (intent.isPresent()) {
             return Optional.of(
-                "%s is blocked on %s by %s".formatted(stored.key(), member, state.intent().get()));
+                "%s is blocked on %s by %s".formatted(stored.key(), member, intent.get()));
           }
         }
       }

@@ -1,0 +1,133 @@
+package io.kringle.replication.backup;
+
+import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
+import io.kringle.replication.ItemCollections;
+import io.kringle.replication.Records;
+import io.kringle.replication.StorageReader;
+import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.Overlay;
+import io.kringle.replication.arcs.leader.Proposals;
+import io.kringle.replication.backup.BackupMessage.Row;
+import io.kringle.replication.messages.stored.CollectionClock;
+import io.kringle.replication.messages.stored.LedgerHead;
+import io.kringle.replication.messages.stored.LedgerItems;
+import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.messages.stored.Stored;
+import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.records.ProposedRecord;
+import io.kringle.replication.records.RecordRows;
+import io.kringle.replication.service.collections.ArcCollections;
+import io.kringle.replication.service.collections.CollectionHandlers;
+import io.kringle.ring.Id;
+import io.kringle.spi.RestorePlan;
+import java.util.List;
+import java.util.Optional;
+
+/** Turns the rows of a backup into changes of a key range (arc), at its Raft leader. */
+final class RestoredRows {
+  /** An upper bound of a ledger's row without its items, and of one item without its payload. */
+  private static final int ROW_BYTES = 256;
+
+  private static final int ITEM_BYTES = 32;
+
+  private final ArcLeader leader;
+  private final Overlay overlay;
+  private final CollectionHandlers handlers;
+
+  RestoredRows(ArcLeader leader, CollectionHandlers handlers) {
+    this.leader = leader;
+    this.overlay = leader.overlay;
+    this.handlers = handlers;
+  }
+
+  /** Reads the records that a request replaces. */
+  void dryRun(StorageReader reader, BackupMessage.WriteRows request) {
+    request.rows().stream()
+        .limit(BackupMessage.WriteRows.MAX_ROWS)
+        .filter(row -> row.value() instanceof StoredState)
+        .forEach(row -> RecordRows.load(leader.replica.node.codec, reader, row.id(), row.key()));
+  }
+
+  /**
+   * Proposes a valid row; returns false if the record that it replaces is corrupt. The rows of a
+   * ledger arrive in any order, so no ledger may be read until the restore is finished.
+   */
+  boolean propose(Row row, BackupMessage.WriteRows request) {
+    Id id = row.id();
+    Stored value = converted(row, request, leader.replica.clock.now()).orElse(null);
+    if (value instanceof StoredState restored) {
+      ProposedRecord record = ProposedRecord.read(leader, id, row.key()).orElse(null);
+      if (record == null) {
+        return false;
+      }
+      long index =
+          overlay.reserve(
+              record.maxBytes(
+                  restored.value().map(Bytes::size).orElse(0) + restored.attachedBytes()));
+      long mergedFrom = request.isMerge() ? ((StoredState) row.value()).version() : 0;
+      record.replace(record.state().replacedBy(index, restored, mergedFrom, overlay.marks()));
+    } else if (value instanceof Stored.CollectionItem item) {
+      String key = StorageKeys.keyOnCollection(row.key()).orElseThrow();
+      ArcCollections.put(
+          overlay,
+          id,
+          new ItemCollections.Change(
+              List.of(new ItemCollections.Item(key, item.value())), List.of()));
+    } else if (value instanceof LedgerItems items) {
+      long index = reserve(items.bytes() + (long) ITEM_BYTES * items.ops().size());
+      overlay.put(id, row.key(), items.at(index, items.time()), 0);
+    } else if (value instanceof LedgerHead head) {
+      long index = reserve(leader.replica.node.codec.encode(head).length);
+      overlay.put(
+          id,
+          row.key(),
+          new LedgerHead(
+              index, head.first(), head.last(), head.total(), 0, head.retention(), head.epochs()),
+          0);
+    } else {
+      return true;
+    }
+    leader.proposals.charge(Proposals.Demand.DATA, FairShare.ANONYMOUS, 0, 0);
+    return true;
+  }
+
+  private long reserve(long bytes) {
+    long index = overlay.reserve(ROW_BYTES + bytes);
+    overlay.count(ROW_BYTES + bytes);
+    return index;
+  }
+
+  /** Moves a row from the time of its old arc to the time {@code now} of this one. */
+  private Optional<Stored> converted(Row row, BackupMessage.WriteRows request, long now) {
+    long then = request.time();
+    if (row.value() instanceof StoredState state) {
+      RestorePlan plan = request.plan();
+      long version =
+          request.isMerge()
+              ? plan.mergedVersionOf(state.version())
+              : plan.versionOf(state.version());
+      long left = Math.max(1, Math.min(state.expires() - then, Records.MAX_TTL.toMillis()));
+      return Optional.of(
+          state
+              .detached(version, now, state.expires() == 0 ? 0 : now + left)
+              .attached(state.attachment().map(attachment -> attachment.moved(then, now))));
+    }
+    if (row.value() instanceof LedgerItems items) {
+      return Optional.of(items.at(0, items.time() - then + now));
+    }
+    if (!(row.value() instanceof Stored.CollectionItem item)) {
+      return Optional.of(row.value());
+    }
+    if (CollectionClock.isClock(row.key())) {
+      return Optional.of(
+          BackupRows.clock(row.id(), CollectionClock.offset(item.value()) + then - now).value());
+    }
+    ItemCollections.Item original =
+        new ItemCollections.Item(
+            StorageKeys.keyOnCollection(row.key()).orElseThrow(), item.value());
+    return handlers
+        .ask(row.id(), handler -> handler.restoredValue(original), Optional.of(item.value()))
+        .map(value -> new Stored.CollectionItem(0, value));
+  }
+}

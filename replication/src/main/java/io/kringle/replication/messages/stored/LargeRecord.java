@@ -1,0 +1,50 @@
+package io.kringle.replication.messages.stored;
+
+import io.kringle.common.Bytes;
+import java.util.Optional;
+
+/**
+ * A key-value record whose large values lie in rows of their own, so that a change of its expiry,
+ * fence or intent does not replicate them again.
+ *
+ * @param state with empty bytes in place of those values
+ * @param valueRow the number of the row with the record's value; 0: none
+ * @param stagedRow the same for the value of its intent
+ */
+public record LargeRecord(StoredState state, long valueRow, long stagedRow) implements Stored {
+  /** Returns the record in a row, if it has one. Large values are left out. */
+  public static Optional<StoredState> stateOf(Stored row) {
+    if (row instanceof LargeRecord large) {
+      return Optional.of(large.state);
+    }
+    return row instanceof StoredState small ? Optional.of(small) : Optional.empty();
+  }
+
+  /** Returns a record with another value, and another value in its intent. */
+  public static StoredState withValues(
+      StoredState state, Optional<Bytes> value, Optional<Bytes> staged) {
+    return new StoredState(
+        state.index(),
+        state.changed(),
+        state.version(),
+        value,
+        state.time(),
+        state.expires(),
+        state.done(),
+        state.forgotten(),
+        state.contentType(),
+        state.fence(),
+        state.intent().map(intent -> intent.staging(staged)),
+        state.attachment());
+  }
+
+  @Override
+  public long index() {
+    return state.index();
+  }
+
+  @Override
+  public boolean isInKeyIndex() {
+    return state.isInKeyIndex();
+  }
+}

@@ -1,0 +1,53 @@
+package io.kringle.replication.messages.stored;
+
+import io.kringle.common.Bytes;
+import io.kringle.replication.ArcStorage;
+import io.kringle.ring.Id;
+
+/**
+ * One row that a Raft log entry stores or removes.
+ *
+ * @param value in its stored form, with the checksum; empty to remove the row
+ * @param flags what a replica must know of the change, without reading the row before or after it
+ */
+public record RowChange(Id id, String key, Bytes value, int flags) {
+  /** The key enters the key index. */
+  public static final int INDEXED = 1;
+
+  /** The key leaves the key index. */
+  public static final int UNINDEXED = 2;
+
+  /** The record has a new version. */
+  public static final int NEW_VERSION = 4;
+
+  /** The record has an intent afterwards. */
+  public static final int LOCKED = 8;
+
+  /** The record has lost an intent. */
+  public static final int UNLOCKED = 16;
+
+  /** Returns the flags of two successive changes of a row that share an entry. */
+  public static int combine(int earlier, int later) {
+    int replaced = (later & (INDEXED | UNINDEXED)) == 0 ? LOCKED : LOCKED | INDEXED | UNINDEXED;
+    return earlier & ~replaced | later;
+  }
+
+  /** Whether any of these flags is set. */
+  public boolean has(int wanted) {
+    return (flags & wanted) != 0;
+  }
+
+  int writeTo(ArcStorage.Batch batch) {
+    if (value.size() == 0) {
+      batch.removeRecord(id, key);
+    } else {
+      batch.putRecord(id, key, value);
+    }
+    if (has(INDEXED)) {
+      batch.putKey(key);
+    } else if (has(UNINDEXED)) {
+      batch.removeKey(key);
+    }
+    return value.size();
+  }
+}

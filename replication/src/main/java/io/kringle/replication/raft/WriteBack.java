@@ -1,0 +1,66 @@
+package io.kringle.replication.raft;
+
+import io.kringle.common.Result;
+import io.kringle.replication.ArcStorage;
+
+/**
+ * Tracks which applied entries have reached the disk as rows. The storage may keep rows in memory
+ * for some seconds, and only the log restores them after a crash.
+ *
+ * <p>Invariants: neither the stored applied index nor the base of the log exceeds {@link #written},
+ * which is not before the applied configuration.
+ */
+final class WriteBack {
+  /** Limits what a restart replays of the entries whose rows were written. */
+  private static final long SAVE_AFTER_BYTES = 1 << 20;
+
+  private final Replica replica;
+  private int pendingBatches;
+  private long written;
+  private long savedAtBytes;
+  private boolean isCheckpointDue;
+
+  WriteBack(Replica replica) {
+    this.replica = replica;
+  }
+
+  /** Stores the rows of the entries from {@code first} to {@code last}. */
+  void store(ArcStorage.Batch batch, long first, long last) {
+    if (pendingBatches++ == 0) {
+      written = first - 1;
+    }
+    replica.node.storage.commitReplayable(batch, result -> onWritten(result, last));
+  }
+
+  private void onWritten(Result<Void> result, long last) {
+    replica.checked(result);
+    if (replica.isAlive()) {
+      pendingBatches--;
+      written = Math.max(written, last);
+      if (replica.log.written() - savedAtBytes >= SAVE_AFTER_BYTES) {
+        replica.metaChanged();
+      }
+    }
+  }
+
+  /** Returns the index up to which all rows become durable no later than the next save. */
+  long written() {
+    return pendingBatches == 0 ? replica.applied() : written;
+  }
+
+  /** Makes the next save wait for all applied rows. */
+  void checkpoint() {
+    written = replica.applied();
+    isCheckpointDue = true;
+    replica.metaChanged();
+  }
+
+  boolean isCheckpointDue() {
+    return isCheckpointDue;
+  }
+
+  void saved() {
+    isCheckpointDue = false;
+    savedAtBytes = replica.log.written();
+  }
+}

@@ -1,0 +1,224 @@
+package io.kringle.replication.records;
+
+import io.kringle.common.Bytes;
+import io.kringle.replication.StorageReader;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.Overlay;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Reply;
+import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.messages.stored.Intent;
+import io.kringle.replication.messages.stored.LargeRecord;
+import io.kringle.replication.messages.stored.RowChange;
+import io.kringle.replication.messages.stored.RowRead;
+import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.messages.stored.Stored;
+import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Id;
+import java.util.Optional;
+
+/**
+ * One key-value record as the leader's next log entry will find it, for one change within the
+ * current call. It turns the new state into rows.
+ */
+public final class ProposedRecord {
+  /** A value above this size gets a row of its own. */
+  static final int MAX_INLINE_BYTES = 4 * 1024;
+
+  /** Upper bounds of a row without its texts and values, and of one remembered operation. */
+  private static final int ROW_BYTES = 160;
+
+  private static final int OPERATION_BYTES = 64;
+
+  private final ArcLeader leader;
+  private final Id id;
+  private final String key;
+  private final Stored row;
+  private final StoredState state;
+  private final StoredState applied;
+
+  private ProposedRecord(
+      ArcLeader leader, Id id, String key, Stored row, StoredState state, StoredState applied) {
+    this.leader = leader;
+    this.id = id;
+    this.key = key;
+    this.row = row;
+    this.state = state;
+    this.applied = applied;
+  }
+
+  /** Reads a record. If it is corrupt, returns empty, and this node steps down. */
+  public static Optional<ProposedRecord> read(ArcLeader leader, Id id, String key) {
+    Overlay overlay = leader.overlay;
+    Replica replica = leader.replica;
+    StorageReader storage = replica.node.storage;
+    RowRead<Stored> found = overlay.read(storage, Stored.class, id, key);
+    Stored row =
+        found.value().isPresent() ? found.value().get() : StoredState.absent(overlay.marks());
+    Optional<StoredState> state =
+        row instanceof LargeRecord large
+            ? RecordRows.join(
+                large,
+                number ->
+                    overlay.read(storage, Stored.Value.class, id, StorageKeys.ofValue(id, number)))
+            : LargeRecord.stateOf(row);
+    Optional<StoredState> applied =
+        overlay.contains(key)
+            ? RowRead.of(replica.node.codec, Stored.class, storage.record(id, key))
+                .or(StoredState.absent(replica.marks()))
+                .flatMap(LargeRecord::stateOf)
+            : state;
+    if (found.isDamaged() || state.isEmpty() || applied.isEmpty()) {
+      replica.damaged(id);
+      return Optional.empty();
+    }
+    return Optional.of(new ProposedRecord(leader, id, key, row, state.get(), applied.get()));
+  }
+
+  public StoredState state() {
+    return state;
+  }
+
+  /** Returns the state without the pending changes. Large values may be left out. */
+  public StoredState applied() {
+    return applied;
+  }
+
+  /**
+   * Whether a transaction has an intent here. One whose removal is pending still counts, so that
+   * the requests that wait for it go first.
+   */
+  public boolean isLocked() {
+    return state.intent().isPresent() || applied.intent().isPresent();
+  }
+
+  /** Returns the reply to a write that has been or may have been applied; empty if it has not. */
+  public Optional<Reply> replyToDuplicate(RecordMessage.WriteRequest request) {
+    long known = leader.replica.known();
+    Optional<WriteOutcome> earlier = applied.outcomeOf(request.op());
+    if (earlier.isPresent()) {
+      return Optional.of(new DataReply.WriteReply(earlier.get(), known));
+    }
+    if (applied.hasEnded(request.op()) || applied.mayForget(request.born())) {
+      return Optional.of(new ClientMessage.Forgotten(known));
+    }
+    return state.hasEnded(request.op())
+        ? Optional.of(new ClientMessage.Dropped())
+        : Optional.empty();
+  }
+
+  /** Returns an upper bound of the size of the record after a write of this size. */
+  public long maxBytes(int writeBytes) {
+    return bytes(state) + OPERATION_BYTES + (long) writeBytes;
+  }
+
+  private int bytes(StoredState of) {
+    int bytes =
+        ROW_BYTES
+            + FieldRanges.bytes(key)
+            + of.value().orElse(Bytes.EMPTY).size()
+            + RecordMessage.MAX_UTF_8 * of.contentType().orElse("").length()
+            + of.attachedBytes()
+            + OPERATION_BYTES * of.done().size();
+    if (of.intent().isPresent()) {
+      Intent intent = of.intent().get();
+      bytes +=
+          3 * ROW_BYTES
+              + intent.write().map(FieldRanges::bytes).orElse(0)
+              + FieldRanges.bytes(intent.primary());
+      bytes += intent.others().stream().mapToInt(other -> FieldRanges.bytes(other) + 2).sum();
+    }
+    return bytes;
+  }
+
+  /** Returns the outcome that a write has at the arc's time {@code now}. */
+  public WriteOutcome evaluate(Write write, long now) {
+    return state.asOf(now, 0).evaluate(write, leader.overlay.marks());
+  }
+
+  /** Proposes the state after a write of a request, in the entry that has been reserved. */
+  public void write(
+      RecordMessage.WriteRequest request, Write write, WriteOutcome outcome, long now) {
+    long index = leader.overlay.lastIndex();
+    replace(
+        state
+            .asOf(now, index)
+            .after(index, now, request.op(), request.endedBefore(), write, outcome));
+  }
+
+  /** Proposes a tombstone if the record has expired. */
+  void expire(long now) {
+    if (state.isExpired(now)) {
+      replace(state.asOf(now, leader.overlay.reserve(bytes(state))));
+    }
+  }
+
+  /** Proposes a new state, in the entry that has been reserved. */
+  public void replace(StoredState after) {
+    Overlay overlay = leader.overlay;
+    overlay.count(bytes(after));
+    if (state.value().isPresent() && after.value().isEmpty()) {
+      overlay.freesSpace();
+    }
+    Optional<Bytes> staged = after.intent().flatMap(Intent::value);
+    long valueRow = store(after.value(), 0);
+    long stagedRow = store(staged, valueRow);
+    if (row instanceof LargeRecord before) {
+      for (long number : new long[] {before.valueRow(), before.stagedRow()}) {
+        if (number != 0 && number != valueRow && number != stagedRow) {
+          overlay.put(id, StorageKeys.ofValue(id, number), null, 0);
+        }
+      }
+    }
+    Stored next =
+        valueRow == 0 && stagedRow == 0
+            ? after
+            : new LargeRecord(
+                LargeRecord.withValues(
+                    after, stub(after.value(), valueRow), stub(staged, stagedRow)),
+                valueRow,
+                stagedRow);
+    overlay.put(id, key, next, flags(after));
+  }
+
+  private static Optional<Bytes> stub(Optional<Bytes> value, long number) {
+    return number == 0 ? value : Optional.of(Bytes.EMPTY);
+  }
+
+  /** Returns the number of the row with a value, which is added unless it exists; 0: none. */
+  private long store(Optional<Bytes> value, long taken) {
+    if (value.isEmpty() || value.get().size() <= MAX_INLINE_BYTES) {
+      return 0;
+    }
+    long last = taken;
+    if (row instanceof LargeRecord before) {
+      if (before.valueRow() != 0 && value.equals(state.value())) {
+        return before.valueRow();
+      }
+      if (before.stagedRow() != 0 && value.equals(state.intent().flatMap(Intent::value))) {
+        return before.stagedRow();
+      }
+      last = Math.max(last, Math.max(before.valueRow(), before.stagedRow()));
+    }
+    long index = leader.overlay.lastIndex();
+    long number = Math.max(index, last + 1);
+    leader.overlay.put(
+        id, StorageKeys.ofValue(id, number), new Stored.Value(index, value.get()), 0);
+    return number;
+  }
+
+  private int flags(StoredState after) {
+    int flags = after.changed() == leader.overlay.lastIndex() ? RowChange.NEW_VERSION : 0;
+    if (row.isInKeyIndex() != after.isInKeyIndex()) {
+      flags |= after.isInKeyIndex() ? RowChange.INDEXED : RowChange.UNINDEXED;
+    }
+    if (after.intent().isPresent()) {
+      return flags | RowChange.LOCKED;
+    }
+    return state.intent().isPresent() ? flags | RowChange.UNLOCKED : flags;
+  }
+}

@@ -1,0 +1,149 @@
+package io.kringle.replication.records;
+
+import io.kringle.common.Bytes;
+import io.kringle.replication.ArcStorage.RecordKey;
+import io.kringle.replication.ArcStorage.StoredRecord;
+import io.kringle.replication.Reads;
+import io.kringle.replication.StorageReader;
+import io.kringle.replication.messages.stored.Intent;
+import io.kringle.replication.messages.stored.LargeRecord;
+import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.RowRead;
+import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.messages.stored.Stored;
+import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Codec;
+import io.kringle.ring.Id;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
+
+/**
+ * Reads key-value records from their rows, and joins a {@link LargeRecord} with its values.
+ *
+ * <p>A value is missing only during the replay of a log, when nothing is served, or after an
+ * operator has recovered an incomplete replica. The record then has no value.
+ */
+public final class RecordRows {
+  private RecordRows() {}
+
+  /** Returns the reads of one record. */
+  public static Reads reads(Codec codec, Id id, String key) {
+    return reader -> load(codec, reader, id, key);
+  }
+
+  /** Loads the rows of a record in a dry run, and returns their size. */
+  public static int load(Codec codec, StorageReader reader, Id id, String key) {
+    Bytes row = reader.record(id, key).orElse(Bytes.EMPTY);
+    int bytes = row.size();
+    if (RecordChecksum.isLarge(row)
+        && RecordChecksum.open(codec, row).orElse(null) instanceof LargeRecord large) {
+      for (long number : new long[] {large.valueRow(), large.stagedRow()}) {
+        bytes +=
+            number == 0
+                ? 0
+                : reader.record(id, StorageKeys.ofValue(id, number)).map(Bytes::size).orElse(0);
+      }
+    }
+    return bytes;
+  }
+
+  /** Returns the applied state of a key; empty if it is corrupt. */
+  public static Optional<StoredState> read(Replica replica, Id id, String key) {
+    return read(replica, replica.node.storage, id, key);
+  }
+
+  /** Returns the applied state of a key as a reader sees it, which may be that of a dry run. */
+  public static Optional<StoredState> read(
+      Replica replica, StorageReader reader, Id id, String key) {
+    Codec codec = replica.node.codec;
+    Optional<Bytes> row = reader.record(id, key);
+    if (row.isEmpty()) {
+      return Optional.of(StoredState.absent(replica.marks()));
+    }
+    Stored stored = RecordChecksum.open(codec, row.get()).orElse(null);
+    if (stored instanceof LargeRecord large) {
+      return join(
+          large,
+          number ->
+              RowRead.of(
+                  codec, Stored.Value.class, reader.record(id, StorageKeys.ofValue(id, number))));
+    }
+    return stored instanceof StoredState state ? Optional.of(state) : Optional.empty();
+  }
+
+  /** Returns a record with its values; empty if one is corrupt. */
+  static Optional<StoredState> join(LargeRecord large, LongFunction<RowRead<Stored.Value>> rows) {
+    StoredState state = large.state();
+    RowRead<Bytes> value = value(state.value(), large.valueRow(), rows);
+    RowRead<Bytes> staged = value(state.intent().flatMap(Intent::value), large.stagedRow(), rows);
+    return value.isDamaged() || staged.isDamaged()
+        ? Optional.empty()
+        : Optional.of(LargeRecord.withValues(state, value.value(), staged.value()));
+  }
+
+  private static RowRead<Bytes> value(
+      Optional<Bytes> inline, long number, LongFunction<RowRead<Stored.Value>> rows) {
+    if (number == 0) {
+      return new RowRead<>(inline, false);
+    }
+    RowRead<Stored.Value> row = rows.apply(number);
+    return new RowRead<>(row.value().map(Stored.Value::bytes), row.isDamaged());
+  }
+
+  /** The rows of a storage, or of a snapshot of it. */
+  public interface Source {
+    List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes);
+  }
+
+  /** Scans as if each record were one row. A corrupt value makes the row of its record corrupt. */
+  public static List<StoredRecord> scan(
+      Codec codec, Source source, Arc arc, Optional<RecordKey> after, int maxBytes) {
+    List<StoredRecord> whole = new ArrayList<>();
+    long bytes = 0;
+    List<StoredRecord> chunk = source.scan(arc, after, maxBytes);
+    while (!chunk.isEmpty() && chunk.stream().allMatch(row -> StorageKeys.isValue(row.key()))) {
+      chunk = source.scan(arc, Optional.of(StoredRecord.lastKey(chunk)), maxBytes);
+    }
+    for (StoredRecord row : chunk) {
+      if (!StorageKeys.isValue(row.key())) {
+        StoredRecord joined = RecordChecksum.isLarge(row.record()) ? join(codec, source, row) : row;
+        bytes += joined.record().size();
+        if (bytes > maxBytes && !whole.isEmpty()) {
+          break;
+        }
+        whole.add(joined);
+      }
+    }
+    return whole;
+  }
+
+  private static StoredRecord join(Codec codec, Source source, StoredRecord row) {
+    Id id = row.id();
+    LongFunction<Optional<Bytes>> values =
+        number ->
+            source
+                .scan(
+                    new Arc(id, id.next()),
+                    Optional.of(new RecordKey(id, StorageKeys.ofValue(id, number - 1))),
+                    1)
+                .stream()
+                .filter(next -> next.key().equals(StorageKeys.ofValue(id, number)))
+                .findFirst()
+                .map(StoredRecord::record);
+    Bytes sealed =
+        RowRead.of(codec, LargeRecord.class, Optional.of(row.record()))
+            .value()
+            .flatMap(
+                large ->
+                    join(
+                        large,
+                        number -> RowRead.of(codec, Stored.Value.class, values.apply(number))))
+            .map(state -> RecordChecksum.close(codec, state))
+            .orElse(Bytes.EMPTY);
+    return new StoredRecord(id, row.key(), sealed);
+  }
+}

@@ -1,0 +1,237 @@
+package io.kringle.replication.transactions;
+
+import io.kringle.WriteCondition;
+import io.kringle.replication.Edit;
+import io.kringle.replication.StorageReader;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.WriteOutcome.Written;
+import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.arcs.leader.Overlay;
+import io.kringle.replication.arcs.leader.Proposals;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Reply;
+import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.raft.Replica;
+import io.kringle.replication.records.HeldRequests;
+import io.kringle.replication.records.ProposedRecord;
+import io.kringle.replication.records.RecordLeader;
+import io.kringle.replication.records.RecordMessage;
+import io.kringle.replication.records.RecordRows;
+import io.kringle.replication.transactions.TransactionMessage.AtomicReply;
+import io.kringle.replication.transactions.TransactionMessage.AtomicReply.Verdict;
+import io.kringle.replication.transactions.TransactionMessage.Validate;
+import io.kringle.replication.transactions.TransactionMessage.WriteAtomically;
+import io.kringle.ring.Id;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Decides the writes of a transaction that lie in one key range (arc) at its leader, all in one log
+ * entry or none. The first key remembers a refusal too, or a late copy of the request could succeed
+ * after its sender has given up.
+ */
+final class AtomicWriter {
+  private final ArcLeader leader;
+  private final Replica replica;
+  private final Overlay overlay;
+  private final RecordLeader records;
+  private final KnownIntents intents;
+  private final KeyTurns turns;
+
+  AtomicWriter(ArcLeader leader, RecordLeader records, KnownIntents intents, KeyTurns turns) {
+    this.leader = leader;
+    this.replica = leader.replica;
+    this.overlay = leader.overlay;
+    this.records = records;
+    this.intents = intents;
+    this.turns = turns;
+  }
+
+  void write(WriteAtomically request, String token, Consumer<Reply> done) {
+    Attempt attempt = new Attempt(request, token, done);
+    leader.inAnyOrder(attempt.bytes, attempt::dryRun, attempt::admit, done);
+  }
+
+  private final class Attempt {
+    private final WriteAtomically request;
+    private final RecordMessage.WriteRequest first;
+    private final List<Write> writes;
+
+    /** The keys of the writes, then those of the reads. */
+    private final List<String> keys;
+
+    private final List<Id> ids;
+    private final String token;
+    private final Consumer<Reply> done;
+    private final int bytes;
+    private final Proposals.Demand demand;
+    private final long until = replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS;
+    private final List<ProposedRecord> found = new ArrayList<>();
+    private long entryBytes;
+
+    Attempt(WriteAtomically request, String token, Consumer<Reply> done) {
+      this.request = request;
+      this.first = request.first();
+      this.writes = request.writes();
+      this.keys =
+          Stream.concat(
+                  writes.stream().map(Write::key), request.reads().stream().map(Validate::key))
+              .toList();
+      this.ids = keys.stream().map(Id::ofKey).toList();
+      this.token = token;
+      this.done = done;
+      this.bytes = writes.stream().mapToInt(FieldRanges::bytes).sum();
+      this.demand =
+          writes.stream().anyMatch(write -> write.value().isPresent())
+              ? Proposals.Demand.DATA
+              : Proposals.Demand.NONE;
+    }
+
+    void dryRun(StorageReader reader) {
+      long loaded = 0;
+      for (int i = 0; i < keys.size() && loaded <= Overlay.MAX_ENTRY_BYTES; i++) {
+        loaded += RecordRows.load(replica.node.codec, reader, ids.get(i), keys.get(i));
+      }
+    }
+
+    void admit() {
+      leader.admit(ids.get(0), this::propose, done);
+    }
+
+    private void propose() {
+      Proposals.Operation op =
+          new Proposals.Operation(first.op(), WriteAtomically.class, ids.get(0));
+      if (leader.proposals.takeOver(op, done)) {
+        return;
+      }
+      if (!read()) {
+        done.accept(ClientMessage.NotLeader.UNKNOWN);
+        return;
+      }
+      Optional<Reply> reply =
+          found.get(0).replyToDuplicate(first).map(this::repeated).or(this::refusal);
+      if (reply.isPresent()) {
+        done.accept(reply.get());
+      } else if (!waitsForIntent()) {
+        decide(op);
+      }
+    }
+
+    /** Reads the leading records that can share an entry; returns false if one is corrupt. */
+    private boolean read() {
+      found.clear();
+      entryBytes = 0;
+      for (int i = 0; i < keys.size() && overlay.covers(ids.get(i)); i++) {
+        Optional<ProposedRecord> record = ProposedRecord.read(leader, ids.get(i), keys.get(i));
+        if (record.isEmpty()) {
+          return false;
+        }
+        entryBytes +=
+            record.get().maxBytes(i < writes.size() ? FieldRanges.bytes(writes.get(i)) : 0);
+        if (i > 0 && entryBytes > Overlay.MAX_ENTRY_BYTES) {
+          break;
+        }
+        found.add(record.get());
+      }
+      return true;
+    }
+
+    private Reply repeated(Reply ofFirst) {
+      if (!(ofFirst instanceof DataReply.WriteReply earlier)) {
+        return ofFirst;
+      }
+      if (!(earlier.outcome() instanceof Written)) {
+        return new AtomicReply(Verdict.CONFLICT, List.of(), earlier.applied());
+      }
+      List<Written> outcomes =
+          IntStream.range(0, writes.size())
+              .filter(i -> replica.range().contains(ids.get(i)))
+              .mapToObj(
+                  i ->
+                      RecordRows.read(replica, ids.get(i), keys.get(i))
+                          .flatMap(state -> state.outcomeOf(first.op())))
+              .flatMap(Optional::stream)
+              .filter(Written.class::isInstance)
+              .map(Written.class::cast)
+              .toList();
+      return new AtomicReply(
+          Verdict.WRITTEN,
+          outcomes.size() == writes.size() ? outcomes : List.of(),
+          earlier.applied());
+    }
+
+    private Optional<Reply> refusal() {
+      return !first.write().is(Edit.Prepare.class) && records.areDecisionsPaused()
+          ? Optional.of(new ClientMessage.Locked())
+          : leader.proposals.refusal(demand, token, 1);
+    }
+
+    /**
+     * The transaction holds nothing yet, so it may wait, unless the wait would end in a conflict.
+     */
+    private boolean waitsForIntent() {
+      for (int i = 0; i < found.size(); i++) {
+        if (found.get(i).isLocked()) {
+          intents.note(keys.get(i), found.get(i).applied());
+          boolean isBlind =
+              i < writes.size() && writes.get(i).condition().equals(WriteCondition.NONE);
+          if (isBlind) {
+            records.held.hold(keys.get(i), bytes, until, this::admit, done);
+          }
+          return isBlind;
+        }
+      }
+      return false;
+    }
+
+    private void decide(Proposals.Operation op) {
+      long now = replica.clock.now();
+      List<Written> outcomes = new ArrayList<>();
+      Verdict verdict = judge(now, outcomes);
+      long index = overlay.reserve(entryBytes);
+      if (verdict == Verdict.WRITTEN) {
+        if (!overlay.marks().hasTransactions()) {
+          overlay.mark(overlay.marks().withTransactions());
+        }
+        for (int i = 0; i < writes.size(); i++) {
+          found.get(i).write(first, writes.get(i), outcomes.get(i), now);
+        }
+      } else {
+        outcomes.clear();
+        found.get(0).write(first, first.write(), new WriteOutcome.Contended(), now);
+      }
+      Reply reply = new AtomicReply(verdict, outcomes, index);
+      leader.proposals.await(
+          op, leader.proposals.charge(demand, token, 1, bytes), bytes, () -> reply, done);
+      if (verdict == Verdict.WRITTEN) {
+        keys.forEach(key -> turns.release(key, first.turn()));
+      }
+    }
+
+    private Verdict judge(long now, List<Written> outcomes) {
+      if (found.size() < keys.size() || entryBytes > Overlay.MAX_ENTRY_BYTES) {
+        return Verdict.SCATTERED;
+      }
+      for (int i = 0; i < writes.size(); i++) {
+        if (found.get(i).isLocked()
+            || turns.isTakenByOther(keys.get(i), first.turn())
+            || !(found.get(i).evaluate(writes.get(i), now) instanceof Written written)) {
+          return Verdict.CONFLICT;
+        }
+        outcomes.add(written);
+      }
+      for (int i = 0; i < request.reads().size(); i++) {
+        if (!request.reads().get(i).holds(found.get(writes.size() + i).state(), now)) {
+          return Verdict.CONFLICT;
+        }
+      }
+      return Verdict.WRITTEN;
+    }
+  }
+}
