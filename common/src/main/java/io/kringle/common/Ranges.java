@@ -64,7 +64,9 @@ public final class Ranges {
 
   /** Returns an immutable copy of a list with at most {@code max} elements, none of them null. */
   public static <T> List<T> atMost(String name, int max, List<T> values) {
-    within("the size of " + name, values.size(), 0, max);
+    if (values.size() > max) {
+      within("the size of " + name, values.size(), 0, max);
+    }
     return List.copyOf(values);
   }
 

@@ -1,6 +1,6 @@
 package io.kringle.ring;
 
-import java.nio.ByteBuffer;
+import io.kringle.common.BigEndian;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -47,6 +47,9 @@ public final class Id implements Comparable<Id> {
   }
 
   public static Id hash(byte[] bytes) {
+    if (bytes.length <= ShortKeyHash.MAX_BYTES) {
+      return ShortKeyHash.of(bytes);
+    }
     try {
       return fromBytes(((MessageDigest) SHA_1.clone()).digest(bytes), 0);
     } catch (CloneNotSupportedException impossible) {
@@ -74,8 +77,10 @@ public final class Id implements Comparable<Id> {
 
   /** Reads 20 bytes at {@code offset}, most significant first. */
   public static Id fromBytes(byte[] bytes, int offset) {
-    ByteBuffer words = ByteBuffer.wrap(bytes, offset, BYTES);
-    return new Id(words.getLong(), words.getLong(), words.getInt());
+    return new Id(
+        BigEndian.getLong(bytes, offset),
+        BigEndian.getLong(bytes, offset + Long.BYTES),
+        BigEndian.getInt(bytes, offset + 2 * Long.BYTES));
   }
 
   /**
@@ -118,7 +123,9 @@ public final class Id implements Comparable<Id> {
 
   /** Writes the 20 bytes at {@code offset}, most significant first. */
   public void writeTo(byte[] bytes, int offset) {
-    ByteBuffer.wrap(bytes, offset, BYTES).putLong(high).putLong(middle).putInt(low);
+    BigEndian.putLong(bytes, offset, high);
+    BigEndian.putLong(bytes, offset + Long.BYTES, middle);
+    BigEndian.putInt(bytes, offset + 2 * Long.BYTES, low);
   }
 
   /** This id moved clockwise by {@code distance}. */
@@ -174,9 +181,9 @@ public final class Id implements Comparable<Id> {
 
   /** Whether this id lies clockwise in [from, to). Equal ends mean the whole circle. */
   public boolean isBetween(Id from, Id to) {
-    Id walked = minus(from);
-    Id length = to.minus(from);
-    return length.equals(ZERO) || walked.compareTo(length) < 0;
+    return from.compareTo(to) < 0
+        ? compareTo(from) >= 0 && compareTo(to) < 0
+        : compareTo(from) >= 0 || compareTo(to) < 0;
   }
 
   /** The digit at {@code index}, 0 being the most significant of {@value #DIGITS}; 0 to 15. */

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pastry's leaf set: the nearest known peers on each side of a node. Immutable.
@@ -115,19 +116,20 @@ public final class LeafSet {
 
   /** The peer with this id, if it is one of the leaves or the node itself. */
   public Optional<Peer> find(Id id) {
+    return Optional.ofNullable(findOrNull(id));
+  }
+
+  /** Like {@link #find}, without an allocation. */
+  public @Nullable Peer findOrNull(Id id) {
     if (self.id().equals(id)) {
-      return Optional.of(self);
+      return self;
     }
-    for (Peer peer : peers) {
-      if (peer.id().equals(id)) {
-        return Optional.of(peer);
-      }
-    }
-    return Optional.empty();
+    int at = countBefore(id);
+    return at < circle.size() && circle.get(at).id().equals(id) ? circle.get(at) : null;
   }
 
   public boolean contains(Id id) {
-    return find(id).isPresent();
+    return findOrNull(id) != null;
   }
 
   /** Whether a peer would become a leaf if it were offered. */

@@ -83,4 +83,10 @@ public interface RingView {
   default boolean owns(Id key) {
     return isActive() && leafSet().arc().contains(key);
   }
+
+  /** Returns what {@link #find} knows under a peer's id, or else that peer. */
+  default Peer latest(Peer peer) {
+    Peer leaf = leafSet().findOrNull(peer.id());
+    return leaf != null ? leaf : find(peer.id()).orElse(peer);
+  }
 }
