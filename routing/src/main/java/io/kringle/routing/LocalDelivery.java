@@ -181,11 +181,13 @@ final class LocalDelivery implements RingListener {
     }
     long acked = settled(routed);
     long request = routed.request;
-    node.world.send(
-        routed.origin,
-        answer.fold(
-            body -> new Reply(request, acked, body),
-            failure -> new Refusal(request, acked, failure.kind(), failure.message())));
+    if (answer instanceof Result.Failed<Bytes> failed) {
+      Failure failure = failed.failure();
+      node.world.send(
+          routed.origin, new Refusal(request, acked, failure.kind(), failure.message()));
+    } else if (answer instanceof Result.Ok<Bytes> body) {
+      node.world.send(routed.origin, new Reply(request, acked, body.value()));
+    }
   }
 
   private long settled(RoutedMessage routed) {

@@ -90,7 +90,7 @@ final class UnacknowledgedHops {
     return lost.stream().map(sent -> sent.routed).toList();
   }
 
-  private @Nullable Sent end(Peer from, long sequence) {
+  private @Nullable Sent end(Peer from, Long sequence) {
     Sent sent = hops.get(sequence);
     if (sent == null || !sent.to.id().equals(from.id())) {
       return null;

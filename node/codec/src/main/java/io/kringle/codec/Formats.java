@@ -121,8 +121,8 @@ final class Formats {
         List.class,
         (out, values) -> {
           out.putCount(values.size());
-          for (Object value : values) {
-            writer.write(out, value);
+          for (int i = 0; i < values.size(); i++) {
+            writer.write(out, values.get(i));
           }
         },
         in -> elements(in, reader),
@@ -134,6 +134,9 @@ final class Formats {
     int count = in.takeCount();
     if (count == 0) {
       return List.of();
+    }
+    if (count == 1) {
+      return List.of(reader.read(in));
     }
     Object[] elements = new Object[Math.min(count, FIRST_ELEMENTS)];
     for (int i = 0; i < count; i++) {

@@ -109,7 +109,7 @@ final class WireInput extends Input {
     if (length > WireLimits.MAX_STRING_BYTES) {
       throw new MalformedMessageException("string too long: " + length + " bytes");
     }
-    String text = new String(buffer, position, length, StandardCharsets.UTF_8);
+    String text = length == 0 ? "" : new String(buffer, position, length, StandardCharsets.UTF_8);
     if (text.indexOf(REPLACEMENT) >= 0) {
       checkUtf8(text, length);
     }

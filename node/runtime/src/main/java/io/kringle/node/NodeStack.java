@@ -234,9 +234,10 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public <L extends Layer> L layer(Class<L> type) {
-    for (Layer layer : layers.all()) {
-      if (type.isInstance(layer)) {
-        return type.cast(layer);
+    List<Layer> all = layers.all();
+    for (int i = 0; i < all.size(); i++) {
+      if (type.isInstance(all.get(i))) {
+        return type.cast(all.get(i));
       }
     }
     throw Features.missing(type);
