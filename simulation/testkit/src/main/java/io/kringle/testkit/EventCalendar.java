@@ -1,5 +1,6 @@
 package io.kringle.testkit;
 
+import io.kringle.common.Timer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -44,7 +45,7 @@ final class EventCalendar {
   }
 
   /** A task that runs on a node, unless the node is down by then. */
-  static final class Event implements Comparable<Event> {
+  static final class Event implements Comparable<Event>, Timer {
     private long at;
     private long order;
     private final SimulatedNode node;
@@ -74,6 +75,11 @@ final class EventCalendar {
 
     Runnable task() {
       return task;
+    }
+
+    @Override
+    public void cancel() {
+      node.cancel(this);
     }
 
     private boolean isCancelled() {
@@ -182,7 +188,8 @@ final class EventCalendar {
     Event far = later.peek();
     slot = inSoon == 0 && far != null ? slotOf(far) : slot + 1;
     List<Event> list = listOf(slot);
-    for (Event event : list) {
+    for (int i = 0; i < list.size(); i++) {
+      Event event = list.get(i);
       if (event.isCancelled()) {
         size--;
         cancelled--;

@@ -22,7 +22,10 @@ public final class SimulatedNetwork {
   static final Duration SILENCE_NOTICED_AFTER = Duration.ofSeconds(10);
 
   private static final double NANOS = 1e9;
-  private static final long[] LOST = {};
+
+  /** The arrival time of a message that never arrives. */
+  static final long NEVER = -1;
+
   private static final long MIN_LATENCY = Duration.ofMillis(1).toNanos();
   private static final long MAX_LATENCY = Duration.ofMillis(20).toNanos();
 
@@ -131,20 +134,20 @@ public final class SimulatedNetwork {
     return MIN_LATENCY + Math.floorMod(mix ^ mix >>> 32, MAX_LATENCY - MIN_LATENCY);
   }
 
-  /** Returns the arrival time of each copy of a message that is sent now; none if it is lost. */
-  long[] arrivals(long now, Link link, Message message) {
+  /** Returns the arrival time of a message that is sent now, or {@link #NEVER}. */
+  long arrival(long now, Link link, Message message) {
     long sent = link.through(now, nanosOf.applyAsLong(message));
     if (loss > 0 && random.nextDouble() < loss) {
-      return LOST;
+      return NEVER;
     }
     long arrival = sent + link.latency() + random.nextLong(MIN_LATENCY);
-    if (reordering == 0 || random.nextDouble() >= reordering) {
-      arrival = link.inOrder(arrival);
-    }
-    boolean twice = duplication > 0 && random.nextDouble() < duplication;
-    return twice
-        ? new long[] {arrival, arrival + random.nextLong(MAX_LATENCY)}
-        : new long[] {arrival};
+    return reordering == 0 || random.nextDouble() >= reordering ? link.inOrder(arrival) : arrival;
+  }
+
+  /** Returns the arrival time of a message's duplicate, or {@link #NEVER}. */
+  long duplicateArrival(long arrival) {
+    boolean twice = arrival != NEVER && duplication > 0 && random.nextDouble() < duplication;
+    return twice ? arrival + random.nextLong(MAX_LATENCY) : NEVER;
   }
 
   /** The timing of one direction of a connection. */

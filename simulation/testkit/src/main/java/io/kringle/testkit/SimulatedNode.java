@@ -106,6 +106,10 @@ public final class SimulatedNode {
     return up ? wakesAt : 0;
   }
 
+  void cancel(EventCalendar.Event event) {
+    simulation.cancel(event);
+  }
+
   void halt() {
     up = false;
   }
@@ -272,8 +276,7 @@ public final class SimulatedNode {
     @Override
     public Timer after(Duration delay, Runnable task) {
       long passes = clock.delay(simulation.now(), delay.toNanos());
-      EventCalendar.Event event = simulation.schedule(passes, SimulatedNode.this, task);
-      return () -> simulation.cancel(event);
+      return simulation.schedule(passes, SimulatedNode.this, task);
     }
 
     @Override

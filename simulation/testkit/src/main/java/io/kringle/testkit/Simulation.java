@@ -351,8 +351,8 @@ public final class Simulation {
     if (target == null) {
       from.useConnection(to, null);
       refuse(from, to);
-    } else {
-      deliver(from, target, message, () -> fellSilent(from, to));
+    } else if (!deliver(from, target, message)) {
+      afterSilence(from, () -> fellSilent(from, to));
     }
   }
 
@@ -379,12 +379,11 @@ public final class Simulation {
     if (balancer.confines(from.peer().endpoint())) {
       balancer.contact(from, to, message);
     } else if (target != null) {
-      deliver(from, target, message, () -> from.stack().contactFailed(to, "no answer"));
+      if (!deliver(from, target, message)) {
+        afterSilence(from, () -> from.stack().contactFailed(to, "no answer"));
+      }
     } else if (gone.contains(to)) {
-      schedule(
-          SimulatedNetwork.SILENCE_NOTICED_AFTER.toNanos(),
-          from,
-          () -> from.stack().contactFailed(to, "no answer"));
+      afterSilence(from, () -> from.stack().contactFailed(to, "no answer"));
     } else {
       schedule(
           network.latency(from.peer().id(), Id.ZERO),
@@ -401,7 +400,7 @@ public final class Simulation {
           from,
           () -> from.connectionLost(to, "connection refused"));
     } else {
-      schedule(SimulatedNetwork.SILENCE_NOTICED_AFTER.toNanos(), from, () -> fellSilent(from, to));
+      afterSilence(from, () -> fellSilent(from, to));
     }
   }
 
@@ -412,21 +411,26 @@ public final class Simulation {
     }
   }
 
-  private void deliver(
-      SimulatedNode from, SimulatedNode target, Message message, Runnable silence) {
+  private void afterSilence(SimulatedNode from, Runnable notice) {
+    schedule(SimulatedNetwork.SILENCE_NOTICED_AFTER.toNanos(), from, notice);
+  }
+
+  /** Returns false if the link is cut. */
+  private boolean deliver(SimulatedNode from, SimulatedNode target, Message message) {
     SimulatedLink link = from.link(target);
     boolean passes = network.passes(from.peer().id(), target.peer().id());
     from.useConnection(target.peer(), passes ? target : null);
     if (!passes) {
-      schedule(SimulatedNetwork.SILENCE_NOTICED_AFTER.toNanos(), from, silence);
-      return;
+      return false;
     }
     link.answer(from);
     Message received = wire.apply(message);
     long admitted = network.admit(now, target.peer().id());
-    for (long arrival : network.arrivals(admitted, link, received)) {
-      schedule(arrival - now, target, () -> arrive(from.peer(), target, received));
-    }
+    scheduleArrivals(
+        network.arrival(admitted, link, received),
+        target,
+        () -> arrive(from.peer(), target, received));
+    return true;
   }
 
   /** Delivers a message if the node in the middle runs and the tunnel is still open by then. */
@@ -443,8 +447,17 @@ public final class Simulation {
             schedule(0, target, () -> arrive(from.peer(), target, received));
           }
         };
-    for (long arrival : network.arrivals(now, from.link(target), received)) {
-      schedule(arrival - now, entry == from ? target : entry, passOn);
+    scheduleArrivals(
+        network.arrival(now, from.link(target), received), entry == from ? target : entry, passOn);
+  }
+
+  private void scheduleArrivals(long first, SimulatedNode at, Runnable arrive) {
+    long second = network.duplicateArrival(first);
+    if (first != SimulatedNetwork.NEVER) {
+      schedule(first - now, at, arrive);
+    }
+    if (second != SimulatedNetwork.NEVER) {
+      schedule(second - now, at, arrive);
     }
   }
 
