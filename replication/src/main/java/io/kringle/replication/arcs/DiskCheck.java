@@ -81,6 +81,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   /** The highest sequence number that a member has seen; above {@code start}, writes were lost. */
   private long known;
 
+  private Optional<DiskState> disk = Optional.empty();
   private Optional<Long> doubtedAt = Optional.empty();
   private boolean lossAccepted;
   private boolean over;
@@ -108,6 +109,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     start = doubt.map(DiskState::start).orElseGet(node.storage::sequence);
     known = doubt.map(DiskState::sequence).orElse(0L);
     startedAt = node.world.now();
+    disk = Optional.empty();
     for (RaftGroup group : groups) {
       if (group.replica.configuration().votes(node.self())) {
         closed.add(group.replica.arc);
@@ -154,17 +156,19 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
       }
       return;
     }
-    node.transmit(member, promise.on(state()));
+    node.transmit(member, promise.disk().equals(disk()) ? promise : promise.on(disk.get()));
   }
 
   /** Whether the known voters of an arc have not replied for a long time. */
   public boolean isStalled(long arc) {
-    return (isInDoubt() || closed.contains(arc))
+    return !hasPassed()
+        && (isInDoubt() || closed.contains(arc))
         && node.world.now() - startedAt >= STALL_TIMEOUT.toNanos();
   }
 
   private boolean isClosed(long arc) {
-    return closed.contains(arc) || offered.containsKey(arc);
+    return !(closed.isEmpty() && offered.isEmpty())
+        && (closed.contains(arc) || offered.containsKey(arc));
   }
 
   /** Whether the arc has at most two voters, and the other one has replied. */
@@ -183,8 +187,12 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
         .findFirst();
   }
 
-  DiskState state() {
-    return new DiskState(bootId, start, node.storage.sequence());
+  @Override
+  public Optional<DiskState> disk() {
+    if (disk.isEmpty() || disk.get().sequence() != node.storage.sequence()) {
+      disk = Optional.of(new DiskState(bootId, start, node.storage.sequence()));
+    }
+    return disk;
   }
 
   /** Whether the voters of every arc have confirmed the disk. */

@@ -67,10 +67,11 @@ public final class RaftGroup implements RoleTransitions {
   private final Audit audit;
   final Follower follower;
   private final SnapshotReceiver receiver;
-  private Optional<Term> term = Optional.empty();
 
-  /** The state of this node while it leads. */
-  private record Term(Leadership leadership, ArcLeader leader) {}
+  /** Both are present while this node leads. */
+  private Optional<Leadership> leading = Optional.empty();
+
+  private Optional<ArcLeader> serving = Optional.empty();
 
   public RaftGroup(
       ReplicationContext node,
@@ -118,19 +119,21 @@ public final class RaftGroup implements RoleTransitions {
 
   /** Returns the leadership, while this node leads. */
   public Optional<Leadership> leadership() {
-    return term.map(Term::leadership);
+    return leading;
   }
 
   /** Returns the leader that serves requests, while this node leads. */
   public Optional<ArcLeader> leader() {
-    return term.map(Term::leader);
+    return serving;
   }
 
   // Messages.
 
   private void onReply(Peer from, LogMessage.AppendReply reply) {
     observeTerm(reply);
-    leadership().ifPresent(lead -> lead.appended(from, reply));
+    if (leading.isPresent()) {
+      leading.get().appended(from, reply);
+    }
   }
 
   private void onReply(Peer from, SnapshotMessage.SnapshotStatus reply) {
@@ -199,7 +202,8 @@ public final class RaftGroup implements RoleTransitions {
             member -> new SnapshotSender(replica, applier, transfers, member),
             lead -> new MembershipChanger(replica, lead));
     ArcLeader leader = new ArcLeader(replica, leadership, subjects.duties);
-    term = Optional.of(new Term(leadership, leader));
+    leading = Optional.of(leadership);
+    serving = Optional.of(leader);
     leadership.begin();
     leader.begin();
     if (rollsBack) {
@@ -213,13 +217,12 @@ public final class RaftGroup implements RoleTransitions {
   }
 
   private void endTerm() {
-    Optional<Term> ended = term;
-    term = Optional.empty();
-    ended.ifPresent(
-        each -> {
-          each.leadership().end();
-          each.leader().end();
-        });
+    Optional<Leadership> leadership = leading;
+    Optional<ArcLeader> leader = serving;
+    leading = Optional.empty();
+    serving = Optional.empty();
+    leadership.ifPresent(Leadership::end);
+    leader.ifPresent(ArcLeader::end);
   }
 
   // Events.
@@ -261,8 +264,8 @@ public final class RaftGroup implements RoleTransitions {
   private final class AppliedEvents implements LogApplier.Listener {
     @Override
     public void applied() {
-      if (term.isPresent()) {
-        term.get().leader().applied();
+      if (serving.isPresent()) {
+        serving.get().applied();
       }
     }
 
@@ -304,7 +307,7 @@ public final class RaftGroup implements RoleTransitions {
 
     @Override
     public long needed(long inherited) {
-      return leadership().map(lead -> lead.needed(inherited)).orElse(inherited);
+      return leading.isPresent() ? leading.get().needed(inherited) : inherited;
     }
   }
 
@@ -381,7 +384,7 @@ public final class RaftGroup implements RoleTransitions {
 
   public void checkInvariants() {
     replica.checkInvariants();
-    if (replica.isLeader() != term.isPresent()) {
+    if (replica.isLeader() != leading.isPresent()) {
       throw new IllegalStateException(
           this
               + " has inconsistent state: a replica must hold leader state if and only if it is the"

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds this node's Raft groups by the number of their key range (arc), or by an id in it.
@@ -22,6 +23,7 @@ public final class RaftGroups {
   public final Subjects subjects = new Subjects();
 
   private final Map<Long, RaftGroup> byArc = new TreeMap<>();
+  private final Map<Long, RaftGroup> view = Collections.unmodifiableMap(byArc);
   private final NavigableMap<Id, RaftGroup> byStart = new TreeMap<>();
 
   /** The configurations as of the last check for overlaps, which is skipped until one changes. */
@@ -43,7 +45,7 @@ public final class RaftGroups {
 
   /** Returns a live view of all groups by arc number. */
   public Map<Long, RaftGroup> byArc() {
-    return Collections.unmodifiableMap(byArc);
+    return view;
   }
 
   /** Returns a live view of all groups, ordered by arc number. */
@@ -53,16 +55,21 @@ public final class RaftGroups {
 
   /** Returns the group whose arc contains the id, if its local replica is alive. */
   public Optional<RaftGroup> at(Id id) {
-    Map.Entry<Id, RaftGroup> before = byStart.floorEntry(id);
-    Map.Entry<Id, RaftGroup> nearest = before != null ? before : byStart.lastEntry();
-    return Optional.ofNullable(nearest)
-        .map(Map.Entry::getValue)
-        .filter(group -> group.replica.isAlive() && group.replica.range().contains(id));
+    return Optional.ofNullable(atOrNull(id));
+  }
+
+  /** Like {@link #at}, without an allocation. */
+  public @Nullable RaftGroup atOrNull(Id id) {
+    Id before = byStart.floorKey(id);
+    Id start = before != null || byStart.isEmpty() ? before : byStart.lastKey();
+    RaftGroup it = start == null ? null : byStart.get(start);
+    return it != null && it.replica.isAlive() && it.replica.range().contains(id) ? it : null;
   }
 
   /** Returns the leader of an id's arc, if that is this node. */
   public Optional<ArcLeader> leading(Id id) {
-    return at(id).flatMap(RaftGroup::leader);
+    RaftGroup group = atOrNull(id);
+    return group == null ? Optional.empty() : group.leader();
   }
 
   /** Returns the leader of an id's arc, if that is this node and it serves requests. */

@@ -145,12 +145,10 @@ public final class SenderVerification {
   }
 
   private boolean isInReach(RaftGroup group, ReplicationMessage message) {
-    Optional<Confirmed> reply = confirmation(group);
-    return isInReach(
-        group,
-        message,
-        reply.map(Confirmed::term).orElse(0L),
-        reply.map(Confirmed::generation).orElse(0L));
+    return isInReach(group, message, 0, 0)
+        || confirmation(group)
+            .filter(each -> isInReach(group, message, each.term(), each.generation()))
+            .isPresent();
   }
 
   /** Whether a message's term and generation are near the known or confirmed ones. */

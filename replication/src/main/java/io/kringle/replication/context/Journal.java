@@ -5,9 +5,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -17,8 +15,13 @@ import java.util.function.Consumer;
 public final class Journal {
   private final World world;
   private final ArcStorage storage;
-  private final Set<Writer> touched = new LinkedHashSet<>();
-  private boolean scheduled;
+  private final Runnable endTurn = this::endTurn;
+
+  /** The writers of this turn, which are few. The two lists swap roles in each turn. */
+  private List<Writer> touched = new ArrayList<>();
+
+  private List<Writer> spare = new ArrayList<>();
+
   private Runnable afterWrite = () -> {};
 
   /** A replica that contributes to the batch. */
@@ -52,53 +55,47 @@ public final class Journal {
 
   /** Schedules {@code writer} to write and send at the end of this turn. */
   public void touch(Writer writer) {
-    touched.add(writer);
-    if (!scheduled) {
-      scheduled = true;
-      world.after(Duration.ZERO, this::endTurn);
+    if (touched.isEmpty()) {
+      world.after(Duration.ZERO, endTurn);
+    }
+    if (!touched.contains(writer)) {
+      touched.add(writer);
     }
   }
 
   private void endTurn() {
-    List<Writer> writers = new ArrayList<>(touched);
+    List<Writer> writers = touched;
     writers.forEach(Writer::appendDraft);
-    scheduled = false;
-    touched.clear();
-    write(unsaved(writers));
-    for (Writer writer : writers) {
-      if (writer.isAlive()) {
-        writer.turnEnded();
+    touched = spare;
+    write(writers);
+    for (int i = 0; i < writers.size(); i++) {
+      if (writers.get(i).isAlive()) {
+        writers.get(i).turnEnded();
       }
     }
-  }
-
-  private static List<Writer> unsaved(List<Writer> writers) {
-    List<Writer> unsaved = new ArrayList<>(writers.size());
-    for (Writer writer : writers) {
-      if (writer.isAlive() && writer.hasUnsaved()) {
-        unsaved.add(writer);
-      }
-    }
-    return unsaved;
+    writers.clear();
+    spare = writers;
   }
 
   private void write(List<Writer> writers) {
-    if (writers.isEmpty()) {
-      return;
-    }
-    ArcStorage.Batch batch = storage.batch();
-    List<Consumer<Result<Void>>> saved = new ArrayList<>(writers.size());
+    ArcStorage.Batch batch = null;
+    Consumer<Result<Void>> saved = null;
     boolean awaitsRows = false;
-    for (Writer writer : writers) {
-      awaitsRows |= writer.awaitsRows();
-      saved.add(writer.save(batch));
+    for (int i = 0; i < writers.size(); i++) {
+      Writer writer = writers.get(i);
+      if (writer.isAlive() && writer.hasUnsaved()) {
+        awaitsRows |= writer.awaitsRows();
+        batch = batch == null ? storage.batch() : batch;
+        saved = saved == null ? writer.save(batch) : saved.andThen(writer.save(batch));
+      }
     }
-    Consumer<Result<Void>> durable = result -> saved.forEach(each -> each.accept(result));
-    if (awaitsRows) {
-      storage.commit(batch, durable);
-    } else {
-      storage.commitAhead(batch, durable);
+    if (batch != null && saved != null) {
+      if (awaitsRows) {
+        storage.commit(batch, saved);
+      } else {
+        storage.commitAhead(batch, saved);
+      }
+      afterWrite.run();
     }
-    afterWrite.run();
   }
 }

@@ -5,7 +5,6 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -39,11 +38,9 @@ public final class MemberLiveness {
 
   /** Whether the ring monitors this member, so that its failure would be detected. */
   public boolean isWatched(Peer member) {
-    return Configuration.same(member, ring.self()) || leaf(member).isPresent();
-  }
-
-  private Optional<Peer> leaf(Peer member) {
-    return ring.leafSet().find(member.id()).filter(each -> Configuration.same(each, member));
+    Peer leaf = ring.leafSet().findOrNull(member.id());
+    return Configuration.same(member, ring.self())
+        || (leaf != null && Configuration.same(leaf, member));
   }
 
   /**

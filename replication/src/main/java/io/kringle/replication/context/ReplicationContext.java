@@ -10,6 +10,7 @@ import io.kringle.replication.WritePressure;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Merging;
 import io.kringle.replication.messages.stored.PastMerge;
@@ -125,6 +126,11 @@ public final class ReplicationContext {
   /** Sends the messages that promise durable state to another replica. */
   public interface PromiseGate {
     void send(Peer member, ReplicationMessage.Promise promise);
+
+    /** Returns the current state of the disk. A promise that carries it is sent without a copy. */
+    default Optional<DiskState> disk() {
+      return Optional.empty();
+    }
   }
 
   public ReplicationContext(
@@ -153,6 +159,10 @@ public final class ReplicationContext {
     this.removedReplicas = new RemovedReplicas(codec);
     this.liveness = new MemberLiveness(ring);
     this.memberDisks = new MemberDisks(codec, replicas::isGroupMember);
+  }
+
+  public Optional<DiskState> disk() {
+    return promises.disk();
   }
 
   public void setPromiseGate(PromiseGate gate) {
@@ -302,10 +312,7 @@ public final class ReplicationContext {
 
   /** Whether the member's id is alive with another disk, so that the member cannot return. */
   public boolean hasLostDisk(Peer member) {
-    Optional<Peer> now = ring.find(member.id());
-    return now.isPresent()
-        && now.get().incarnation() != member.incarnation()
-        && !ring.isFailed(member.id());
+    return ring.latest(member).incarnation() != member.incarnation() && !ring.isFailed(member.id());
   }
 
   /** Whether a dead or absent member is still expected back. */
@@ -369,11 +376,9 @@ public final class ReplicationContext {
 
   /** Sends a message, bypassing the promise gate. */
   public void transmit(Peer member, ReplicationMessage message) {
-    Optional<Peer> now = ring.find(member.id());
-    if (now.isEmpty()) {
-      world.send(member, message);
-    } else if (now.get().incarnation() == member.incarnation()) {
-      world.send(now.get(), message);
+    Peer now = ring.latest(member);
+    if (now.incarnation() == member.incarnation()) {
+      world.send(now, message);
     }
   }
 }

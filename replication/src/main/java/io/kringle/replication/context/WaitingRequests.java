@@ -57,25 +57,20 @@ public final class WaitingRequests {
    * @return false if too many requests wait, so that this one never starts
    */
   public boolean inOrder(Id id, int bytes, Reads reads, Runnable start) {
-    Request request =
-        new Request(ordered.payer(1, caller), ORDERED_BYTES + (long) bytes, reads, start);
-    boolean fits = request.fits(ordered);
     Deque<Request> queue = queues.isEmpty() ? null : queues.get(id);
-    if (queue == null) {
-      if (!fits) {
-        return startIfCached(request);
-      }
-      Prefetch prefetch = new Prefetch(storage);
-      if (prefetch.isReady(reads, () -> advance(id, prefetch))) {
-        start.run();
-        return true;
-      }
+    if (queue == null && startIfCached(reads, start)) {
+      return true;
     }
+    Request request =
+        new Request(
+            ordered.payer(1, caller), ORDERED_BYTES + (long) bytes, reads, callers.bind(start));
+    boolean fits = request.fits(ordered);
     if (fits) {
-      queues
-          .computeIfAbsent(id, none -> new ArrayDeque<>(1))
-          .add(new Request(request.payer(), request.bytes(), reads, callers.bind(start)));
+      queues.computeIfAbsent(id, none -> new ArrayDeque<>(1)).add(request);
       ordered.add(request.payer(), request.bytes());
+      if (queue == null) {
+        advance(id, new Prefetch(storage));
+      }
     }
     return fits;
   }
@@ -100,7 +95,7 @@ public final class WaitingRequests {
         new Request(
             unordered.payer(1, caller), UNORDERED_BYTES + (long) bytes, reads, callers.bind(start));
     if (!request.fits(unordered)) {
-      return startIfCached(request);
+      return startIfCached(reads, request.start());
     }
     unordered.add(request.payer(), request.bytes());
     attempt(request, new Prefetch(storage));
@@ -115,10 +110,10 @@ public final class WaitingRequests {
   }
 
   /** A request that need not wait is served however many others do. */
-  private boolean startIfCached(Request request) {
-    boolean isCached = storage.isCached(request.reads());
+  private boolean startIfCached(Reads reads, Runnable start) {
+    boolean isCached = storage.isCached(reads);
     if (isCached) {
-      request.start().run();
+      start.run();
     }
     return isCached;
   }

@@ -2,6 +2,7 @@ package io.kringle.replication.raft;
 
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.Optional;
 public final class Configurations {
   private final List<At> known = new ArrayList<>();
 
-  private record At(long index, Configuration configuration) {}
+  private record At(long index, Configuration configuration, Arc range) {}
 
   Configurations(long applied, Configuration configuration) {
     reset(applied, configuration);
@@ -24,6 +25,10 @@ public final class Configurations {
 
   public Configuration applied() {
     return known.get(0).configuration();
+  }
+
+  Arc appliedRange() {
+    return known.get(0).range();
   }
 
   public Configuration latest() {
@@ -59,15 +64,16 @@ public final class Configurations {
 
   /** Returns the configuration in effect at {@code index}, which must not be before the commit. */
   Configuration asOf(long index) {
-    Configuration found = applied();
-    for (At at : known) {
-      found = at.index() <= index ? at.configuration() : found;
+    int at = known.size() - 1;
+    while (at > 0 && known.get(at).index() > index) {
+      at--;
     }
-    return found;
+    return known.get(at).configuration();
   }
 
   public boolean contains(Peer peer) {
-    return known.stream().anyMatch(at -> at.configuration().includes(peer));
+    return latest().includes(peer)
+        || known.stream().anyMatch(at -> at.configuration().includes(peer));
   }
 
   public List<Peer> members() {
@@ -76,7 +82,8 @@ public final class Configurations {
 
   void appended(long index, Entry entry) {
     if (entry.isChange()) {
-      known.add(new At(index, latest().after(entry)));
+      Configuration next = latest().after(entry);
+      known.add(new At(index, next, next.arc()));
     }
   }
 
@@ -94,6 +101,6 @@ public final class Configurations {
 
   void reset(long applied, Configuration configuration) {
     known.clear();
-    known.add(new At(applied, configuration));
+    known.add(new At(applied, configuration, configuration.arc()));
   }
 }

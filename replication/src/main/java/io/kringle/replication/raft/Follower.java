@@ -1,6 +1,5 @@
 package io.kringle.replication.raft;
 
-import io.kringle.common.Bytes;
 import io.kringle.common.io.Logs;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WritePressure;
@@ -57,8 +56,8 @@ public final class Follower {
   }
 
   private void append(Peer from, LogMessage.Append append) {
-    Optional<List<Entry>> entries = read(append);
-    if (entries.isEmpty()) {
+    List<Entry> entries = read(append);
+    if (entries.size() < append.entries().size()) {
       LOG.warn("Ignoring Raft log entries from {} for {}: they cannot be decoded", from, replica);
       return;
     }
@@ -77,7 +76,7 @@ public final class Follower {
       reply(from, false, misfit.get(), append.round());
       return;
     }
-    if (!arePossible(append.previous(), entries.get())) {
+    if (!arePossible(append.previous(), entries)) {
       LOG.warn(
           "Ignoring Raft log entries from {} for {}: they are not a valid continuation of this"
               + " replica's log",
@@ -85,7 +84,7 @@ public final class Follower {
           replica);
       return;
     }
-    List<Entry> taken = acceptable(entries.get());
+    List<Entry> taken = acceptable(entries);
     take(append, taken);
     verified = Math.max(verified, append.previous() + taken.size());
     round = Math.max(round, append.round());
@@ -133,20 +132,20 @@ public final class Follower {
   }
 
   /** Decodes all entries or none: input from a newer or faulty peer must not be half accepted. */
-  private Optional<List<Entry>> read(LogMessage.Append append) {
+  private List<Entry> read(LogMessage.Append append) {
     List<Entry> entries = new ArrayList<>(append.entries().size());
-    for (Bytes encoded : append.entries()) {
+    for (int i = 0; i < append.entries().size(); i++) {
       try {
-        if (!(replica.node.codec.decode(encoded.array()) instanceof Entry entry)
+        if (!(replica.node.codec.decode(append.entries().get(i).array()) instanceof Entry entry)
             || !isValid(entry, append.term())) {
-          return Optional.empty();
+          return List.of();
         }
         entries.add(entry);
       } catch (MalformedMessageException malformed) {
-        return Optional.empty();
+        return List.of();
       }
     }
-    return Optional.of(entries);
+    return entries;
   }
 
   /**
@@ -154,15 +153,13 @@ public final class Follower {
    * the leader's up to there.
    */
   private boolean arePossible(long previous, List<Entry> entries) {
-    long index = previous;
-    Configuration configuration = replica.configurations.asOf(Math.max(index, replica.commit()));
-    for (Entry entry : entries) {
-      index++;
-      if (index > replica.commit()) {
-        if (!isPossible(entry, configuration)) {
+    Configuration configuration = replica.configurations.asOf(Math.max(previous, replica.commit()));
+    for (int i = 0; i < entries.size(); i++) {
+      if (previous + 1 + i > replica.commit() && entries.get(i).isChange()) {
+        if (!isPossible(entries.get(i), configuration)) {
           return false;
         }
-        configuration = configuration.after(entry);
+        configuration = configuration.after(entries.get(i));
       }
     }
     return true;
@@ -197,21 +194,18 @@ public final class Follower {
         && !(isStalled && entries.get(count).changesRecords())) {
       count++;
     }
-    return entries.subList(0, count);
+    return count == entries.size() ? entries : entries.subList(0, count);
   }
 
   private void take(LogMessage.Append append, List<Entry> entries) {
     Log log = replica.log;
     for (int i = 0; i < entries.size(); i++) {
       long index = append.previous() + 1 + i;
-      if (index <= replica.commit()) {
+      Entry entry = entries.get(i);
+      if (index <= replica.commit() || log.matches(index, entry.term())) {
         continue;
       }
-      Entry entry = entries.get(i);
       if (index <= log.last()) {
-        if (log.termAt(index) == entry.term()) {
-          continue;
-        }
         replica.truncateFrom(index);
       }
       replica.append(entry, append.entries().get(i));
@@ -259,7 +253,7 @@ public final class Follower {
             replica.commit(),
             ofRound,
             replica.node.spaceLevel() == SpaceLevel.OK,
-            Optional.empty(),
+            replica.node.disk(),
             replica.lease.covers(ofRound),
             replica.hasAllRecords(),
             replica.node.spaceLevel() == SpaceLevel.FULL,

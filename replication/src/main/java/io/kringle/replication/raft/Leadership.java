@@ -5,14 +5,12 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.LogMessage;
-import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -196,7 +194,8 @@ public final class Leadership {
   /** Sends each member the entries and the commit index that it lacks. */
   private void sendPending() {
     lazyTimer = Timer.NONE;
-    for (MemberProgress progress : members.others()) {
+    for (int i = 0; i < members.others().size(); i++) {
+      MemberProgress progress = members.others().get(i);
       replicator.sendEntries(progress);
       if (progress.sentCommit < replica.commit()) {
         replicator.sendEmpty(progress);
@@ -237,18 +236,18 @@ public final class Leadership {
   }
 
   public void appended(Peer from, LogMessage.AppendReply reply) {
-    if (reply.index() <= replica.log.last()) {
-      onReply(from, reply, progress -> replicator.onAppendReply(progress, reply));
+    MemberProgress progress = members.find(from);
+    if (progress != null && reply.term() == replica.term() && reply.index() <= replica.log.last()) {
+      replicator.onAppendReply(progress, reply);
+      proceed(progress);
     }
   }
 
   public void received(Peer from, SnapshotMessage.SnapshotStatus reply) {
-    onReply(from, reply, progress -> replicator.received(progress, reply));
-  }
-
-  private void onReply(Peer from, ReplicationMessage reply, Consumer<MemberProgress> update) {
-    if (reply.term() == replica.term()) {
-      progress(from).ifPresent(update.andThen(this::proceed));
+    MemberProgress progress = members.find(from);
+    if (progress != null && reply.term() == replica.term()) {
+      replicator.received(progress, reply);
+      proceed(progress);
     }
   }
 
@@ -352,7 +351,8 @@ public final class Leadership {
 
   private void replicate() {
     boolean mayWait = !transfer.isInFlight() && members.isPromptMajority();
-    for (MemberProgress progress : members.others()) {
+    for (int i = 0; i < members.others().size(); i++) {
+      MemberProgress progress = members.others().get(i);
       if (mayWait && replicator.mayWait(progress)) {
         scheduleLazySend();
       } else {
@@ -366,12 +366,7 @@ public final class Leadership {
   }
 
   private boolean isOutstanding() {
-    for (MemberProgress progress : members.others()) {
-      if (replicator.isOutstanding(progress)) {
-        return true;
-      }
-    }
-    return false;
+    return members.others().stream().anyMatch(replicator::isOutstanding);
   }
 
   private void ticked() {

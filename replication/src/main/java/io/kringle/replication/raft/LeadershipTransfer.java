@@ -67,11 +67,6 @@ public final class LeadershipTransfer {
     takeHeld().forEach(write -> write.caller().accept(elsewhere));
   }
 
-  /** Resumes the waiting writes, as this node stays the leader. */
-  private void abort() {
-    takeHeld().forEach(write -> write.resume().run());
-  }
-
   private List<Held> takeHeld() {
     successor = Optional.empty();
     List<Held> waiting = List.copyOf(held);
@@ -81,13 +76,14 @@ public final class LeadershipTransfer {
 
   /** Sends TimeoutNow if the successor is ready, or aborts. Called at the end of a turn. */
   void advance() {
-    if (successor.isEmpty() && replica.configuration().merging().isPresent()) {
+    if (successor.isEmpty() && (held.isEmpty() || replica.configuration().merging().isPresent())) {
       return;
     }
     Optional<MemberProgress> next = successor.flatMap(members::progress);
     long timeout = replica.node.pressure.isSlow() ? SLOW_DISK_TIMEOUT_NANOS : TIMEOUT_NANOS;
     if (next.isEmpty() || replica.node.world.now() - since > timeout) {
-      abort();
+      // This node stays the leader.
+      takeHeld().forEach(write -> write.resume().run());
     } else if (next.get().match == replica.log.last()
         && next.get().knownCommit == replica.commit()) {
       lease.release();

@@ -263,21 +263,23 @@ public final class Log {
 
   /** Returns encoded entries from {@code first} on, up to {@code maxBytes} but at least one. */
   public List<Bytes> slice(long first, int maxBytes) {
-    List<Bytes> slice = new ArrayList<>();
     if (first < cachedFrom) {
-      storage.log(arc, first, cachedFrom - 1, maxBytes).forEach(each -> slice.add(each.entry()));
-      return slice;
+      return storage.log(arc, first, cachedFrom - 1, maxBytes).stream()
+          .map(ArcStorage.LogEntry::entry)
+          .toList();
     }
-    int bytes = 0;
-    for (int i = (int) (first - cachedFrom); i < slots.size(); i++) {
-      Bytes next = slots.get(i).bytes;
-      if (!slice.isEmpty() && bytes + next.size() > maxBytes) {
+    int count = 0;
+    for (long bytes = 0; first + count <= last(); count++) {
+      bytes += slot(first + count).bytes.size();
+      if (count > 0 && bytes > maxBytes) {
         break;
       }
-      slice.add(next);
-      bytes += next.size();
     }
-    return slice;
+    Bytes[] slice = new Bytes[count];
+    for (int i = 0; i < count; i++) {
+      slice[i] = slot(first + i).bytes;
+    }
+    return List.of(slice);
   }
 
   boolean isSaved() {

@@ -4,16 +4,14 @@ import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.Configuration;
-import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.Arrays;
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the progress of all followers at the Raft leader, to tell what a majority has confirmed.
@@ -24,7 +22,11 @@ import java.util.function.ToLongFunction;
 public final class Quorum {
   private final Replica replica;
   private final ReplicationContext node;
-  private final Map<Id, MemberProgress> others = new TreeMap<>();
+
+  private long[] values = {};
+
+  /** Ordered by id, and replaced on a change. */
+  private List<MemberProgress> others = List.of();
 
   Quorum(Replica replica) {
     this.replica = replica;
@@ -33,50 +35,66 @@ public final class Quorum {
 
   void followConfiguration() {
     Configuration newest = replica.configuration();
-    for (MemberProgress progress : List.copyOf(others.values())) {
-      if (!newest.includes(progress.peer)) {
-        progress.endSnapshot();
-        others.remove(progress.peer.id());
-      }
-    }
-    for (Peer peer : newest.members()) {
-      if (!node.isSelf(peer)) {
-        others.computeIfAbsent(
-            peer.id(),
-            id -> new MemberProgress(peer, replica.log.last() + 1, node.world.now(), node.storage));
-      }
-    }
+    others.stream()
+        .filter(each -> !newest.includes(each.peer))
+        .forEach(MemberProgress::endSnapshot);
+    others =
+        newest.members().stream()
+            .filter(peer -> !node.isSelf(peer))
+            .sorted(Comparator.comparing(Peer::id))
+            .map(peer -> progress(peer).orElseGet(() -> unknown(peer)))
+            .toList();
   }
 
-  Collection<MemberProgress> others() {
-    return others.values();
+  private MemberProgress unknown(Peer peer) {
+    return new MemberProgress(peer, replica.log.last() + 1, node.world.now(), node.storage);
+  }
+
+  List<MemberProgress> others() {
+    return others;
   }
 
   Optional<MemberProgress> progress(Peer peer) {
-    return Optional.ofNullable(others.get(peer.id()))
-        .filter(progress -> Configuration.same(progress.peer, peer));
+    return Optional.ofNullable(find(peer));
+  }
+
+  @Nullable MemberProgress find(Peer peer) {
+    for (int i = 0; i < others.size(); i++) {
+      if (Configuration.same(others.get(i).peer, peer)) {
+        return others.get(i);
+      }
+    }
+    return null;
   }
 
   /** Returns the highest value that a majority of voters has reached; this node has {@code own}. */
   long agreed(ToLongFunction<MemberProgress> value, long own) {
-    Configuration configuration = replica.configuration();
-    long[] values = new long[configuration.voters().size()];
+    List<Peer> voters = replica.configuration().voters();
+    values = values.length == voters.size() ? values : new long[voters.size()];
     for (int i = 0; i < values.length; i++) {
-      MemberProgress progress = others.get(configuration.voters().get(i).id());
+      MemberProgress progress = find(voters.get(i));
       values[i] = progress == null ? own : value.applyAsLong(progress);
     }
     Arrays.sort(values);
-    return values[values.length - configuration.majority()];
+    return values[values.length - replica.configuration().majority()];
   }
 
   /** Whether the condition holds for a majority of voters; it holds for this node. */
   boolean agree(Predicate<MemberProgress> condition) {
-    return agreed(progress -> condition.test(progress) ? 1 : 0, 1) == 1;
+    List<Peer> voters = replica.configuration().voters();
+    int count = 0;
+    for (int i = 0; i < voters.size(); i++) {
+      MemberProgress progress = find(voters.get(i));
+      count += progress == null || condition.test(progress) ? 1 : 0;
+    }
+    return count >= replica.configuration().majority();
   }
 
   /** Marks the members that have {@code index} as prompt: they get new entries first. */
   void reached(long index) {
-    others.values().forEach(progress -> progress.prompt = progress.match >= index);
+    for (int i = 0; i < others.size(); i++) {
+      others.get(i).prompt = others.get(i).match >= index;
+    }
   }
 
   /** Whether the live prompt members are a majority. */
@@ -141,17 +159,17 @@ public final class Quorum {
    */
   long needed(long inherited) {
     long oldest = Long.MAX_VALUE;
-    for (MemberProgress progress : others.values()) {
+    for (int i = 0; i < others.size(); i++) {
+      MemberProgress progress = others.get(i);
       oldest = Math.min(oldest, progress.needed(inherited));
       if (node.isAwaited(progress.peer)) {
-        long had = progress.match == 0 ? replica.log.base() : progress.match;
-        oldest = Math.min(oldest, had);
+        oldest = Math.min(oldest, progress.match == 0 ? replica.log.base() : progress.match);
       }
     }
     return oldest;
   }
 
   void end() {
-    others.values().forEach(MemberProgress::endSnapshot);
+    others.forEach(MemberProgress::endSnapshot);
   }
 }

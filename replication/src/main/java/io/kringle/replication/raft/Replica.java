@@ -121,7 +121,7 @@ public final class Replica implements Journal.Writer {
 
   /** Returns the applied range, so that all replicas switch ranges at the same entry. */
   public Arc range() {
-    return configurations.applied().arc();
+    return configurations.appliedRange();
   }
 
   public Configuration configuration() {
@@ -148,7 +148,7 @@ public final class Replica implements Journal.Writer {
   }
 
   public boolean isLeader() {
-    return leader.filter(node::isSelf).isPresent();
+    return leader.isPresent() && node.isSelf(leader.get());
   }
 
   /** Sets the leader, which is this node once it is elected. */
@@ -428,7 +428,7 @@ public final class Replica implements Journal.Writer {
     }
     log.save(batch);
     Log.SavePoint mark = log.savePoint();
-    List<Runnable> actions = List.copyOf(whenSaved);
+    List<Runnable> actions = whenSaved.isEmpty() ? List.of() : List.copyOf(whenSaved);
     whenSaved.clear();
     return result -> saved(mark, actions, result);
   }
@@ -443,7 +443,9 @@ public final class Replica implements Journal.Writer {
     checked(result);
     if (isAlive()) {
       log.durable(mark);
-      actions.forEach(Runnable::run);
+      for (int i = 0; i < actions.size(); i++) {
+        actions.get(i).run();
+      }
       owner.saved();
     }
   }

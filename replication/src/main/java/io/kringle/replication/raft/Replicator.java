@@ -87,8 +87,10 @@ final class Replicator {
         && acceptsNext(progress)) {
       List<Bytes> slice = replica.log.slice(progress.next, BATCH_BYTES);
       List<Bytes> entries =
-          slice.subList(0, (int) Math.min(slice.size(), last + 1 - progress.next));
-      send(progress, entries);
+          slice.size() > last + 1 - progress.next
+              ? slice.subList(0, (int) (last + 1 - progress.next))
+              : slice;
+      send(progress, progress.next - 1, entries);
       progress.entriesSentAt = node.world.now();
       progress.sent(progress.next + entries.size() - 1);
       sent = true;
@@ -127,17 +129,13 @@ final class Replicator {
   /** Sends only the commit index and the current round. */
   void sendEmpty(MemberProgress progress) {
     if (progress.next > replica.log.base()) {
-      send(progress, List.of());
+      send(progress, progress.next - 1, List.of());
     }
   }
 
   /** Exchanges a sign of life with a member that is receiving a snapshot. */
   private void sendKeepAlive(MemberProgress progress) {
     send(progress, replica.log.last(), List.of());
-  }
-
-  private void send(MemberProgress progress, List<Bytes> entries) {
-    send(progress, progress.next - 1, entries);
   }
 
   private void send(MemberProgress progress, long previous, List<Bytes> entries) {
@@ -158,7 +156,7 @@ final class Replicator {
             reads.round(),
             replica.clock.now(),
             needed == Long.MAX_VALUE ? 0 : needed,
-            Optional.empty(),
+            node.disk(),
             lease.requestedMillis()));
   }
 

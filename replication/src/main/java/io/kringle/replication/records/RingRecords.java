@@ -304,7 +304,9 @@ public final class RingRecords implements Records {
 
   /** Whether there is no violation; otherwise the caller gets the failure. */
   private <T> boolean passes(Optional<Failure> violation, Consumer<Result<T>> done) {
-    violation.ifPresent(failure -> client.later(done, Result.failed(failure)));
+    if (violation.isPresent()) {
+      client.later(done, Result.failed(violation.get()));
+    }
     return violation.isEmpty();
   }
 

@@ -11,9 +11,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -49,9 +47,9 @@ public final class ClientOperation extends Deadline {
   BooleanSupplier isAbandoned = () -> false;
 
   /** The peers tried since the last back-off, and those still to try. */
-  private final List<Id> asked = new ArrayList<>();
+  private final List<Id> asked = new ArrayList<>(1);
 
-  private final Deque<Peer> hints = new ArrayDeque<>();
+  private final List<Peer> hints = new ArrayList<>();
   private Optional<Id> unreachable = Optional.empty();
   private Timer backOff = Timer.NONE;
   private Failure refusal = NO_LEADER;
@@ -115,9 +113,9 @@ public final class ClientOperation extends Deadline {
       client.local.send(request, reply -> onReply(mine, reply));
       return;
     }
-    Optional<Peer> leader = client.known(id).map(LeaderCache.Known::leader);
-    if (leader.isPresent() && isNew(leader.get())) {
-      send(leader.get());
+    Optional<LeaderCache.Known> known = client.known(id);
+    if (known.isPresent() && isNew(known.get().leader())) {
+      send(known.get().leader());
     } else {
       locate(Optional.empty());
     }
@@ -139,10 +137,11 @@ public final class ClientOperation extends Deadline {
               unreachable = Optional.of(leader.id());
             }
             onReply(mine, r);
-          } else if (result.denial().isPresent()) {
-            denied(result.denial().get());
-          } else {
+          } else if (result.denial().isEmpty()) {
             lost(mine, leader);
+          } else if (!finished) {
+            // The token that was denied has not permitted an earlier attempt either.
+            finish(Result.failed(result.denial().get()));
           }
         };
     client.sendAttempt(leader, request, deadline, onResult);
@@ -154,13 +153,6 @@ public final class ClientOperation extends Deadline {
     sentAt = node.world.now();
     if (request instanceof ClientMessage.Mutation mutation && !maybeAppended) {
       request = mutation.bornAt(applied);
-    }
-  }
-
-  /** The token that was denied has not permitted an earlier attempt either. */
-  private void denied(Failure denial) {
-    if (!finished) {
-      finish(Result.failed(denial));
     }
   }
 
@@ -302,16 +294,13 @@ public final class ClientOperation extends Deadline {
 
   /** Follows each hint once, then backs off. */
   private void take(ClientMessage.NotLeader elsewhere) {
-    elsewhere.others().forEach(hints::addLast);
-    elsewhere.leader().ifPresent(hints::addFirst);
-    Peer hint = hints.pollFirst();
-    while (hint != null && !isNew(hint)) {
-      hint = hints.pollFirst();
-    }
-    if (hint == null) {
+    hints.addAll(elsewhere.others());
+    elsewhere.leader().ifPresent(leader -> hints.add(0, leader));
+    hints.removeIf(hint -> !isNew(hint));
+    if (hints.isEmpty()) {
       backOff();
     } else {
-      locate(Optional.of(hint));
+      locate(Optional.of(hints.remove(0)));
     }
   }
 

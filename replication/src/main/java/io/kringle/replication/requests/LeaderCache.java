@@ -34,7 +34,8 @@ public final class LeaderCache {
   Optional<Known> find(Id id) {
     Id before = byStart.floor(id);
     Id start = before != null || byStart.isEmpty() ? before : byStart.last();
-    return Optional.ofNullable(start).flatMap(byUse::find).filter(it -> it.arc().contains(id));
+    Known known = start == null ? null : byUse.get(start);
+    return known != null && known.arc().contains(id) ? Optional.of(known) : Optional.empty();
   }
 
   public void advance(Id id, long applied) {
@@ -42,12 +43,8 @@ public final class LeaderCache {
   }
 
   public void forget(Id id) {
-    find(id)
-        .map(known -> known.arc().from())
-        .ifPresent(
-            start -> {
-              byStart.remove(start);
-              byUse.remove(start);
-            });
+    Optional<Id> start = find(id).map(known -> known.arc().from());
+    start.ifPresent(byStart::remove);
+    start.ifPresent(byUse::remove);
   }
 }

@@ -176,7 +176,8 @@ public final class OperationClient {
   }
 
   public Optional<LeaderCache.Known> known(Id id) {
-    return server.known(id).or(() -> leaders.find(id).filter(this::isWorthAsking));
+    Optional<LeaderCache.Known> followed = server.known(id);
+    return followed.isPresent() ? followed : leaders.find(id).filter(this::isWorthAsking);
   }
 
   /**

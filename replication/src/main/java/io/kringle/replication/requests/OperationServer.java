@@ -120,20 +120,24 @@ public final class OperationServer {
   }
 
   public boolean leads(Id id) {
-    return groups.at(id).filter(group -> group.replica.isLeader()).isPresent();
+    RaftGroup group = groups.atOrNull(id);
+    return group != null && group.replica.isLeader();
   }
 
   /** Returns the applied index of the local replica of an id. */
   public long applied(Id id) {
-    return groups.at(id).map(group -> group.replica.known()).orElse(0L);
+    RaftGroup group = groups.atOrNull(id);
+    return group == null ? 0 : group.replica.known();
   }
 
   /** Returns the leader that the local replica follows. */
   public Optional<LeaderCache.Known> known(Id id) {
-    return replica(id)
-        .flatMap(
-            here ->
-                here.leader().map(peer -> new LeaderCache.Known(here.range(), peer, here.known())));
+    RaftGroup group = groups.atOrNull(id);
+    if (group == null || group.replica.leader().isEmpty()) {
+      return Optional.empty();
+    }
+    Replica here = group.replica;
+    return Optional.of(new LeaderCache.Known(here.range(), here.leader().get(), here.known()));
   }
 
   /** Returns the local replica of an id, whether or not it leads. */

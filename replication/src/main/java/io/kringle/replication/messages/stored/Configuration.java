@@ -55,8 +55,8 @@ public record Configuration(
   }
 
   public static boolean contains(List<Peer> peers, Peer peer) {
-    for (Peer each : peers) {
-      if (same(each, peer)) {
+    for (int i = 0; i < peers.size(); i++) {
+      if (same(peers.get(i), peer)) {
         return true;
       }
     }

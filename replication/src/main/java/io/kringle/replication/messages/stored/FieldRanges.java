@@ -80,7 +80,10 @@ public final class FieldRanges {
 
   /** Returns the reason why a key is invalid, if any. */
   public static Optional<String> validateKey(String key) {
-    return Names.validate(key).map(reason -> "the key " + Names.abbreviate(key) + " " + reason);
+    Optional<String> reason = Names.validate(key);
+    return reason.isEmpty()
+        ? reason
+        : Optional.of("the key " + Names.abbreviate(key) + " " + reason.get());
   }
 
   public static Optional<String> validatePrefix(String prefix) {
@@ -101,7 +104,7 @@ public final class FieldRanges {
 
   /** Returns the size of a write's keys and value. */
   public static int bytes(Write write) {
-    int bytes = bytes(write.key()) + write.value().map(Bytes::size).orElse(0);
+    int bytes = bytes(write.key()) + write.value().orElse(Bytes.EMPTY).size();
     if (write.edit().orElse(null) instanceof Edit.Attach attach) {
       return bytes + attach.data().size();
     }

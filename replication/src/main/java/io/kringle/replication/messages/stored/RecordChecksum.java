@@ -1,11 +1,11 @@
 package io.kringle.replication.messages.stored;
 
+import io.kringle.common.BigEndian;
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -24,7 +24,7 @@ public final class RecordChecksum {
   public static Bytes close(Codec codec, Stored state) {
     byte[] bytes = codec.encode(HEADER_BYTES, state);
     bytes[Integer.BYTES] = (byte) (state instanceof LargeRecord ? 1 : 0);
-    ByteBuffer.wrap(bytes).putInt(checksum(bytes));
+    BigEndian.putInt(bytes, 0, checksum(bytes));
     return Bytes.of(bytes);
   }
 
@@ -49,7 +49,7 @@ public final class RecordChecksum {
 
   public static boolean isIntact(Bytes sealed) {
     byte[] bytes = sealed.array();
-    return bytes.length >= HEADER_BYTES && ByteBuffer.wrap(bytes).getInt() == checksum(bytes);
+    return bytes.length >= HEADER_BYTES && BigEndian.getInt(bytes, 0) == checksum(bytes);
   }
 
   /** Returns the id of the first row whose checksum is wrong. */
