@@ -75,8 +75,7 @@ public final class RecordLeader implements LeaderDuty {
   }
 
   /** Reads a record, linearizably. */
-  public void read(RecordMessage.Read read, Consumer<ClientMessage.Reply> done) {
-    Id id = Id.ofKey(read.key());
+  public void read(Id id, RecordMessage.Read read, Consumer<ClientMessage.Reply> done) {
     ReadQueue.Read request = reply -> reader.read(id, read.key(), reply);
     // The operator's access token must stay readable during a restore.
     ReadQueue.Read checked =

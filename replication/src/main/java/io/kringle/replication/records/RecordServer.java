@@ -44,11 +44,7 @@ public final class RecordServer {
 
     groups.subjects.addDuty(
         leader -> new RecordLeader(leader, (key, done) -> alarmListener.onAlarm(key, done)));
-    server.onLeader(
-        RecordMessage.Read.class,
-        read -> Id.ofKey(read.key()),
-        RecordLeader.class,
-        RecordLeader::read);
+    server.on(RecordMessage.Read.class, this::read);
     server.onLeader(
         RecordMessage.ReadAttached.class,
         read -> Id.ofKey(read.key()),
@@ -79,6 +75,11 @@ public final class RecordServer {
     Id id = Id.ofKey(request.key());
     node.callers.claim(request.token());
     server.leading(id, RecordLeader.class, reply).ifPresent(here -> here.write(id, request, reply));
+  }
+
+  private void read(RecordMessage.Read read, Consumer<Reply> done) {
+    Id id = Id.ofKey(read.key());
+    server.leading(id, RecordLeader.class, done).ifPresent(leader -> leader.read(id, read, done));
   }
 
   private void readAll(ReadAll all, Consumer<Reply> reply) {

@@ -188,6 +188,7 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
 
   private void reportWithRecord(Attempt write, WriteReply conflict) {
     records.read(
+        Id.ofKey(write.request().key()),
         new RecordMessage.Read(write.request().key()),
         read ->
             write.reply(

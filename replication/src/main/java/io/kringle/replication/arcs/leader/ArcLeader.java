@@ -52,9 +52,9 @@ public final class ArcLeader {
 
   /** Returns the duty of a type, which must be registered. */
   public <D extends LeaderDuty> D duty(Class<D> type) {
-    for (LeaderDuty duty : duties) {
-      if (type.isInstance(duty)) {
-        return type.cast(duty);
+    for (int i = 0; i < duties.size(); i++) {
+      if (type.isInstance(duties.get(i))) {
+        return type.cast(duties.get(i));
       }
     }
     throw new IllegalStateException(type.getSimpleName() + " is not registered");
