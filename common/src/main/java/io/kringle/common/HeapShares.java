@@ -2,8 +2,8 @@ package io.kringle.common;
 
 /**
  * The budgets into which a node divides its heap. Together they take less than a heap of 256 MiB or
- * more, so a new budget must take its part from the others. The records of a node without a data
- * directory come on top ({@code store.memory-share}).
+ * more, so a new budget must take its part from the others. The records that the storage keeps on
+ * the heap come on top ({@code store.memory-share}).
  */
 public enum HeapShares {
   /** The state of the queues, sagas, leases and blobs that the node leads. */

@@ -87,7 +87,8 @@ public interface ArcStorage extends StorageReader {
 
   /**
    * Returns how far the engine is behind with its background work. It must still accept commits at
-   * every level, without blocking. Called after every turn that writes, so it must be cheap.
+   * every level, without blocking. Called twice a second and after every turn that writes its logs,
+   * so it must be cheap. An engine may start to write replayable changes here.
    */
   default WritePressure pressure() {
     return WritePressure.NONE;

@@ -9,7 +9,8 @@ import java.util.concurrent.Executor;
  *
  * @param durability when a commit is reported as durable
  * @param reserveBytes free disk space below which new data is rejected
- * @param memoryLimitBytes heap usage from which an in-memory engine rejects new data
+ * @param memoryLimitBytes heap usage from which an in-memory engine rejects new data; other engines
+ *     may size their caches from it
  * @param engineSettings the records that engines declare in {@link StorageProvider#settings}
  * @param step runs a task in a later step of the node, in order, and never within the call
  */

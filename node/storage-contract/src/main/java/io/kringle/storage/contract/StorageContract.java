@@ -13,6 +13,7 @@ import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.StepQueue;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * <ul>
  *   <li>A batch is atomic, and is readable when {@code commit} returns.
  *   <li>Callbacks run in later steps of the node, in commit order.
+ *   <li>Replayable changes are visible to all reads and views, even before they are written.
  *   <li>Records are ordered by id, then by the UTF-8 bytes of their keys. A scan goes clockwise
  *       from the start of its arc, and wraps around with the arc.
  *   <li>A view is a snapshot that later commits do not change.
@@ -132,10 +134,16 @@ public abstract class StorageContract {
     storage.commitReplayable(batch, result -> results.add(result.isOk()));
     assertThat(storage.record(LOW, "low")).contains(bytes("new"));
     assertThat(storage.record(HIGH, "high")).isEmpty();
-    steps.runOne();
-    while (results.isEmpty()) {
-      steps.runOne();
-    }
+    assertThat(results).isEmpty();
+    Await.await()
+        .pollInSameThread()
+        .until(
+            () -> {
+              storage.pressure();
+              steps.run();
+              return !results.isEmpty();
+            });
+    assertThat(results).containsExactly(true);
     assertThat(keys(Arc.CIRCLE, Optional.empty(), PLENTY))
         .containsExactly("low", "middle", "upper");
     commit(changes -> changes.removeRecords(Arc.CIRCLE));
@@ -421,10 +429,16 @@ public abstract class StorageContract {
   }
 
   @Test
-  void matchesSortedMapModelForRandomBatches() {
+  void matchesSortedMapModelForRandomBatches() throws Exception {
     for (long seed = 1; seed <= 20; seed++) {
-      new StorageModel(seed).compareWith(storage, 60);
+      StorageModel model = new StorageModel(seed);
+      model.compareWith(storage, steps, 100);
+      storage.close();
+      Optional<ArcStorage> again = reopen();
+      storage = again.isPresent() ? again.get() : create();
+      again.ifPresent(model::checkAll);
       commit(batch -> batch.removeRecords(Arc.CIRCLE));
+      commit(batch -> indexed("", "", PLENTY).forEach(batch::removeKey));
       for (Meta meta : storage.metas()) {
         commit(batch -> batch.removeMeta(meta.arc()));
       }

@@ -9,8 +9,10 @@ import io.kringle.replication.ArcStorage.LogEntry;
 import io.kringle.replication.ArcStorage.Meta;
 import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.ArcStorage.StoredRecord;
+import io.kringle.replication.Reads;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
+import io.kringle.testkit.StepQueue;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,16 +20,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
  * A simple reference implementation of storage, against which randomized tests compare a storage
- * engine. It consists of three sorted maps.
+ * engine. It consists of sorted collections.
  */
 final class StorageModel {
   static final long ARCS = 3;
   private static final int INDEXES = 30;
   private static final int IDS = 24;
+
+  /** The kinds of changes: those of logs and metadata, the replayable ones, and one more. */
+  private static final int LOG_KINDS = 6;
+
+  private static final int REPLAYABLE_KINDS = 6;
 
   private final long seed;
   private final SplittableRandom random;
@@ -35,6 +43,10 @@ final class StorageModel {
   private final List<TreeMap<Long, Bytes>> logs = new ArrayList<>();
   private final TreeMap<RecordKey, Bytes> records =
       new TreeMap<>(Comparator.comparing(RecordKey::id).thenComparing(RecordKey::key));
+
+  private final TreeSet<String> keys = new TreeSet<>();
+  private int replayableCommits;
+  private int writtenCommits;
 
   StorageModel(long seed) {
     this.seed = seed;
@@ -45,24 +57,78 @@ final class StorageModel {
   }
 
   /** Applies random batches to the model and the storage, and compares them after each batch. */
-  void compareWith(ArcStorage storage, int batches) {
+  void compareWith(ArcStorage storage, StepQueue steps, int batches) {
     for (int i = 0; i < batches; i++) {
-      Batch batch = storage.batch();
-      for (int changes = random.nextInt(12); changes > 0; changes--) {
-        change().accept(batch);
+      String when = "seed " + seed + ", batch " + i;
+      if (random.nextInt(20) == 0) {
+        List<StoredRecord> before = allRecords();
+        try (ArcStorage.View view = storage.view()) {
+          commit(storage);
+          assertThat(view.scan(Arc.CIRCLE, Optional.empty(), Integer.MAX_VALUE))
+              .as(when)
+              .isEqualTo(before);
+        }
+      } else {
+        commit(storage);
       }
-      storage.commit(batch, result -> assertThat(result.isOk()).isTrue());
-      check(storage, "seed " + seed + ", batch " + i);
+      // An engine that is short of space may write its replayable changes early.
+      storage.setShortOfSpace(random.nextInt(4) == 0);
+      storage.pressure();
+      check(storage, when);
+      if (random.nextInt(3) == 0) {
+        steps.run();
+      }
+    }
+    steps.run();
+  }
+
+  /** Compares all records and keys, and a sample of the rest. */
+  void checkAll(ArcStorage storage) {
+    String when = "seed " + seed + ", at the end";
+    assertThat(storage.scan(Arc.CIRCLE, Optional.empty(), Integer.MAX_VALUE))
+        .as(when)
+        .isEqualTo(allRecords());
+    checkKeys(storage, "", Integer.MAX_VALUE, when);
+    check(storage, when);
+  }
+
+  private void commit(ArcStorage storage) {
+    switch (random.nextInt(10)) {
+      case 0 ->
+          storage.commit(
+              batch(storage, 0, LOG_KINDS + REPLAYABLE_KINDS + 1),
+              result -> assertThat(result.isOk()).isTrue());
+      case 1, 2, 3 ->
+          storage.commitAhead(
+              batch(storage, 0, LOG_KINDS), result -> assertThat(result.isOk()).isTrue());
+      default -> {
+        int number = replayableCommits++;
+        storage.commitReplayable(
+            batch(storage, LOG_KINDS, REPLAYABLE_KINDS),
+            result -> {
+              assertThat(result.isOk()).isTrue();
+              assertThat(writtenCommits++).as("seed %s", seed).isEqualTo(number);
+            });
+      }
     }
   }
 
+  private Batch batch(ArcStorage storage, int firstKind, int kinds) {
+    Batch batch = storage.batch();
+    for (int changes = random.nextInt(12); changes > 0; changes--) {
+      change(firstKind + random.nextInt(kinds)).accept(batch);
+    }
+    return batch;
+  }
+
   /** Makes a random change to the model, and returns the same change for a batch. */
-  private Consumer<Batch> change() {
+  private Consumer<Batch> change(int kind) {
     long arc = random.nextLong(ARCS);
     long index = random.nextInt(INDEXES);
     RecordKey place = place();
     Bytes value = value();
-    switch (random.nextInt(10)) {
+    String indexed = key();
+    switch (kind) {
       case 0 -> {
         metas.put(arc, value);
         return batch -> batch.putMeta(arc, value);
@@ -85,6 +151,14 @@ final class StorageModel {
         return batch -> batch.removeRecord(place.id(), place.key());
       }
       case 7 -> {
+        keys.add(indexed);
+        return batch -> batch.putKey(indexed);
+      }
+      case 8 -> {
+        keys.remove(indexed);
+        return batch -> batch.removeKey(indexed);
+      }
+      case LOG_KINDS + REPLAYABLE_KINDS -> {
         Arc range = arc();
         records.keySet().removeIf(key -> range.contains(key.id()));
         return batch -> batch.removeRecords(range);
@@ -106,6 +180,7 @@ final class StorageModel {
         .as(when)
         .isEqualTo(expectedLog(arc, first, last, maxBytes));
     RecordKey place = place();
+    storage.prefetch(Reads.record(place.id(), place.key()), 1, () -> {});
     assertThat(storage.record(place.id(), place.key()))
         .as(when)
         .isEqualTo(Optional.ofNullable(records.get(place)));
@@ -116,6 +191,21 @@ final class StorageModel {
         .as(when)
         .isEqualTo(expectedScan(range, after, scanBytes));
     assertThat(storage.count(range)).as(when).isEqualTo(clockwise(range).size());
+    checkKeys(storage, key(), 1 + random.nextInt(IDS), when);
+  }
+
+  private void checkKeys(ArcStorage storage, String from, int limit, String when) {
+    List<String> found = new ArrayList<>();
+    storage.keys("", from, key -> found.add(key) && found.size() < limit);
+    assertThat(found).as(when).isEqualTo(keys.tailSet(from).stream().limit(limit).toList());
+  }
+
+  private List<StoredRecord> allRecords() {
+    return expectedScan(Arc.CIRCLE, Optional.empty(), Integer.MAX_VALUE);
+  }
+
+  private String key() {
+    return "k" + random.nextInt(IDS);
   }
 
   private List<Meta> expectedMetas() {

@@ -11,6 +11,8 @@ import io.kringle.storage.table.Row;
 import io.kringle.storage.table.Span;
 import io.kringle.storage.table.Table;
 import io.kringle.storage.table.TableStorage;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
@@ -38,6 +40,9 @@ public final class MemoryStorage extends TableStorage {
   /** The part of {@link #USED_BY_JVM} that belongs to this instance. */
   private long accountedBytes;
 
+  /** The callbacks of replayable commits, which share one step. Adding the first schedules it. */
+  private List<Consumer<Result<Void>>> unconfirmed = new ArrayList<>();
+
   private boolean closed;
 
   /**
@@ -57,6 +62,22 @@ public final class MemoryStorage extends TableStorage {
     tables.commit(((ChangeBatch) batch).take());
     account();
     step.execute(() -> durable.accept(Done.RESULT));
+  }
+
+  @Override
+  public void commitReplayable(Batch batch, Consumer<Result<Void>> written) {
+    tables.commit(((ChangeBatch) batch).take());
+    account();
+    unconfirmed.add(written);
+    if (unconfirmed.size() == 1) {
+      step.execute(this::confirm);
+    }
+  }
+
+  private void confirm() {
+    List<Consumer<Result<Void>>> due = unconfirmed;
+    unconfirmed = new ArrayList<>();
+    due.forEach(written -> written.accept(Done.RESULT));
   }
 
   @Override

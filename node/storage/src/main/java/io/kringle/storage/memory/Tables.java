@@ -22,11 +22,13 @@ import java.util.random.RandomGenerator;
 
 /** Holds the sorted tables of an in-memory storage. Not thread-safe. */
 final class Tables {
+  private static final Table[] TABLES = Table.values();
+
   private final Map<Table, MemoryTable> rows = new EnumMap<>(Table.class);
   private long sequence;
 
   Tables() {
-    for (Table table : Table.values()) {
+    for (Table table : TABLES) {
       rows.put(table, new TreeTable());
     }
     rows.put(Table.LOG, new LogTable());
@@ -66,7 +68,11 @@ final class Tables {
   }
 
   long heapBytes() {
-    return rows.values().stream().mapToLong(MemoryTable::heapBytes).sum();
+    long bytes = 0;
+    for (Table table : TABLES) {
+      bytes += rows(table).heapBytes();
+    }
+    return bytes;
   }
 
   /** Returns the number of committed batches. */
@@ -80,7 +86,9 @@ final class Tables {
   }
 
   void apply(List<Change> changes) {
-    changes.forEach(this::apply);
+    for (int i = 0; i < changes.size(); i++) {
+      apply(changes.get(i));
+    }
   }
 
   private void apply(Change change) {

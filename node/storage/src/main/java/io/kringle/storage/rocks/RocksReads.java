@@ -5,7 +5,6 @@ import io.kringle.common.io.DaemonThreads;
 import io.kringle.replication.Reads;
 import io.kringle.storage.table.CacheMiss;
 import io.kringle.storage.table.CacheProbe;
-import io.kringle.storage.table.Change;
 import io.kringle.storage.table.Row;
 import io.kringle.storage.table.Span;
 import io.kringle.storage.table.Table;
@@ -13,8 +12,13 @@ import io.kringle.storage.table.TableReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -28,9 +32,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
 /**
- * Reads from RocksDB: from memory on the node's thread, and from disk on a pool. The pool only
- * fills the block cache, and returns no data, so it cannot race with writes. The callers bound its
- * queue.
+ * Reads from the {@link RowCache} and from RocksDB: from memory on the node's thread, and from disk
+ * on a pool, whose queue the callers bound. While the disk is fast, the node's thread reads single
+ * records from it too.
  */
 final class RocksReads implements AutoCloseable {
   /** Serves about 30 000 reads a second from a disk that takes a millisecond. */
@@ -42,15 +46,15 @@ final class RocksReads implements AutoCloseable {
   private final RocksTables tables;
   private final Executor step;
   private final Function<RocksDBException, UncheckedIOException> unreadable;
-  private final RecordCache records = new RecordCache();
-  private final TableReader cache = new FromCache();
-  private final FromDisk disk = new FromDisk();
+  private final RowCache rows;
+
   private final ThreadPoolExecutor pool =
       DaemonThreads.pool("kringle-read", THREADS, IDLE, new LinkedBlockingQueue<>());
 
   /** Each load holds a permit, because closing the database beneath one would crash the process. */
   private final Semaphore inUse = new Semaphore(THREADS);
 
+  final ReadLatency latency = new ReadLatency();
   final LongAdder misses = new LongAdder();
   final LongAdder blocking = new LongAdder();
   final LongAdder missNanos = new LongAdder();
@@ -59,58 +63,27 @@ final class RocksReads implements AutoCloseable {
 
   RocksReads(
       RocksTables tables,
+      RowCache rows,
       Executor step,
       Function<RocksDBException, UncheckedIOException> unreadable) {
     this.tables = tables;
+    this.rows = rows;
     this.step = step;
     this.unreadable = unreadable;
   }
 
-  void written(List<Change> changes) {
-    records.written(changes);
-  }
-
   boolean isCached(Reads reads) {
-    return CacheProbe.misses(reads, cache, 1).isEmpty();
+    return CacheProbe.misses(reads, new FromCache(), 1).isEmpty();
   }
 
   boolean prefetch(Reads reads, int maxLoads, Runnable loaded) {
-    List<Reads> missed = CacheProbe.misses(reads, cache, maxLoads);
+    FromCache probe = new FromCache();
+    List<Reads> missed = CacheProbe.misses(reads, probe, maxLoads);
     if (!missed.isEmpty()) {
-      load(missed, loaded);
+      Load load = new Load(missed.size(), probe.hidden, loaded);
+      missed.forEach(load::start);
     }
     return !missed.isEmpty();
-  }
-
-  private void load(List<Reads> missed, Runnable loaded) {
-    AtomicInteger left = new AtomicInteger(missed.size());
-    long start = System.nanoTime();
-    for (Reads read : missed) {
-      pool.execute(() -> load(read, start, left, loaded));
-    }
-  }
-
-  private void load(Reads read, long start, AtomicInteger left, Runnable loaded) {
-    inUse.acquireUninterruptibly();
-    try {
-      if (!closed) {
-        read.from(disk);
-      }
-    } catch (UncheckedIOException ignored) {
-      // The step repeats the read, and reports the failure on the node's thread.
-    } finally {
-      inUse.release();
-      count(start);
-      if (left.decrementAndGet() == 0 && !closed) {
-        step.execute(() -> unlessClosed(loaded));
-      }
-    }
-  }
-
-  private void unlessClosed(Runnable task) {
-    if (!closed) {
-      task.run();
-    }
   }
 
   private void count(long start) {
@@ -121,24 +94,20 @@ final class RocksReads implements AutoCloseable {
   /** Reads a row, and blocks if it is not in memory. */
   Optional<Bytes> get(Table table, Bytes key) {
     try {
-      return cached(table, key);
+      return withoutWaiting(table, key);
     } catch (CacheMiss miss) {
-      long start = System.nanoTime();
-      try {
-        return remember(table, key, tables.get(table, key));
-      } catch (RocksDBException e) {
-        throw unreadable.apply(e);
-      } finally {
-        blocking.increment();
-        count(start);
-      }
+      return read(table, key, true);
     }
   }
 
-  private Optional<Bytes> cached(Table table, Bytes key) {
-    Optional<Bytes> known = table == Table.RECORDS ? records.find(key) : Optional.empty();
-    if (known.isPresent()) {
-      return RecordCache.isAbsent(known.get()) ? Optional.empty() : known;
+  /** Reads a row from memory or from a fast disk, and otherwise throws {@link CacheMiss}. */
+  private Optional<Bytes> withoutWaiting(Table table, Bytes key) {
+    CachedRow known = table == Table.RECORDS ? rows.find(key) : null;
+    if (known != null) {
+      return Optional.ofNullable(known.value);
+    }
+    if (latency.isFast()) {
+      return read(table, key, false);
     }
     try {
       return remember(table, key, tables.getCached(table, key));
@@ -147,15 +116,40 @@ final class RocksReads implements AutoCloseable {
     }
   }
 
+  /** Reads on the node's thread. RocksDB does not tell a miss, so a slow read counts as one. */
+  private Optional<Bytes> read(Table table, Bytes key, boolean isKnownMiss) {
+    long start = System.nanoTime();
+    try {
+      Optional<Bytes> value = tables.get(table, key);
+      if (measure(start, value) || isKnownMiss) {
+        blocking.increment();
+        count(start);
+      }
+      return remember(table, key, value);
+    } catch (RocksDBException e) {
+      throw unreadable.apply(e);
+    }
+  }
+
+  /** Returns whether a read was slow. */
+  private boolean measure(long start, Optional<Bytes> value) {
+    return latency.add(System.nanoTime() - start, value.orElse(Bytes.EMPTY).size());
+  }
+
   private Optional<Bytes> remember(Table table, Bytes key, Optional<Bytes> value) {
     if (table == Table.RECORDS) {
-      records.read(key, value.orElse(RecordCache.ABSENT));
+      rows.loaded(key, value, rows.version());
     }
     return value;
   }
 
-  /** Visits rows, and blocks from the first one that is not in memory. */
-  void visit(Table table, @Nullable Snapshot moment, Span span, Predicate<Row> visitor) {
+  /** Visits the current rows, and blocks from the first one that is not in memory. */
+  void visit(Table table, Span span, Predicate<Row> visitor) {
+    rows.visit(table, span, stored -> visitStored(table, null, span, stored), visitor);
+  }
+
+  /** Visits rows likewise, but without the dirty ones. */
+  void visitStored(Table table, @Nullable Snapshot moment, Span span, Predicate<Row> visitor) {
     try {
       Optional<Span> rest = tables.visitCached(table, moment, span, visitor);
       if (rest.isPresent()) {
@@ -180,7 +174,8 @@ final class RocksReads implements AutoCloseable {
             left[0] -= row.key().size() + row.value().size();
             return left[0] > 0;
           };
-      load(List.of(unused -> disk.visit(table, span, visitor)), () -> isReadingAhead = false);
+      Load load = new Load(1, Set.of(), () -> isReadingAhead = false);
+      load.start(unused -> load.visit(table, span, visitor));
     }
   }
 
@@ -194,14 +189,42 @@ final class RocksReads implements AutoCloseable {
     inUse.release(THREADS);
   }
 
+  /** Serves one dry run. */
   private final class FromCache extends TableReader {
+    /** The keys of the stored rows that scans have passed, but that dirty rows delete. */
+    private Set<Bytes> hidden = Set.of();
+
     @Override
     protected Optional<Bytes> get(Table table, Bytes key) {
-      return cached(table, key);
+      return withoutWaiting(table, key);
     }
 
     @Override
     protected void visit(Table table, Span span, Predicate<Row> visitor) {
+      List<Bytes> deleted = new ArrayList<>();
+      try {
+        rows.visit(
+            table,
+            span,
+            stored ->
+                visitCached(
+                    table,
+                    span,
+                    row -> {
+                      if (rows.isDeleted(table, row.key())) {
+                        deleted.add(row.key());
+                      }
+                      return stored.test(row);
+                    }),
+            visitor);
+      } catch (CacheMiss miss) {
+        hidden = new HashSet<>(hidden);
+        hidden.addAll(deleted);
+        throw miss;
+      }
+    }
+
+    private void visitCached(Table table, Span span, Predicate<Row> visitor) {
       try {
         if (tables.visitCached(table, null, span, visitor).isPresent()) {
           throw new CacheMiss();
@@ -212,20 +235,69 @@ final class RocksReads implements AutoCloseable {
     }
   }
 
-  private final class FromDisk extends TableReader {
+  /** Makes the missed reads of one dry run on the pool, and hands their records to the cache. */
+  private final class Load extends TableReader {
+    private final long start = System.nanoTime();
+    private final long version = rows.version();
+    private final Map<Bytes, Optional<Bytes>> records = new ConcurrentHashMap<>();
+    private final AtomicInteger left;
+    private final Set<Bytes> hidden;
+    private final Runnable loaded;
+
+    Load(int reads, Set<Bytes> hidden, Runnable loaded) {
+      this.hidden = hidden;
+      this.left = new AtomicInteger(reads);
+      this.loaded = loaded;
+    }
+
+    void start(Reads read) {
+      pool.execute(() -> run(read));
+    }
+
+    private void run(Reads read) {
+      inUse.acquireUninterruptibly();
+      try {
+        if (!closed) {
+          read.from(this);
+        }
+      } catch (UncheckedIOException ignored) {
+        // The step repeats the read, and reports the failure on the node's thread.
+      } finally {
+        inUse.release();
+        RocksReads.this.count(start);
+        if (left.decrementAndGet() == 0 && !closed) {
+          step.execute(this::finish);
+        }
+      }
+    }
+
+    private void finish() {
+      if (!closed) {
+        records.forEach((key, record) -> rows.loaded(key, record, version));
+        loaded.run();
+      }
+    }
+
     @Override
     protected Optional<Bytes> get(Table table, Bytes key) {
       try {
-        return tables.get(table, key);
+        long begun = System.nanoTime();
+        Optional<Bytes> value = tables.get(table, key);
+        measure(begun, value);
+        if (table == Table.RECORDS && RowCache.isSmall(value.orElse(null))) {
+          records.put(key, value);
+        }
+        return value;
       } catch (RocksDBException e) {
         throw new UncheckedIOException(new IOException(e));
       }
     }
 
+    /** Skips the rows that dirty rows delete, so that the load goes as far as the step will. */
     @Override
     protected void visit(Table table, Span span, Predicate<Row> visitor) {
       try {
-        tables.visit(table, null, span, visitor);
+        tables.visit(table, null, span, row -> hidden.contains(row.key()) || visitor.test(row));
       } catch (RocksDBException e) {
         throw new UncheckedIOException(new IOException(e));
       }

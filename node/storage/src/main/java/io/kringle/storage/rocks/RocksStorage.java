@@ -2,7 +2,6 @@ package io.kringle.storage.rocks;
 
 import io.kringle.Durability;
 import io.kringle.common.Bytes;
-import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.io.DaemonThreads;
 import io.kringle.replication.Reads;
@@ -11,12 +10,10 @@ import io.kringle.replication.WritePressure;
 import io.kringle.ring.Arc;
 import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.ReadMetrics;
-import io.kringle.storage.StorageFailedException;
 import io.kringle.storage.StorageOptions;
 import io.kringle.storage.SyncMetrics;
 import io.kringle.storage.table.Change;
 import io.kringle.storage.table.ChangeBatch;
-import io.kringle.storage.table.Done;
 import io.kringle.storage.table.Keys;
 import io.kringle.storage.table.RecordScan;
 import io.kringle.storage.table.Row;
@@ -41,7 +38,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 import org.rocksdb.WALRecoveryMode;
@@ -55,7 +51,8 @@ import org.rocksdb.WALRecoveryMode;
  *
  * <p>Not thread-safe, except for {@link #syncs()} and {@link #slowCommits}. With {@link
  * Durability#FSYNC}, a dedicated thread waits for the disk. A commit never waits for a flush or a
- * compaction, so callers must heed {@link #pressure}.
+ * compaction, so callers must heed {@link #pressure}. That method also starts the {@link WriteBack}
+ * of replayable changes, which wait in the {@link RowCache}.
  */
 public final class RocksStorage extends TableStorage implements SyncMetrics, ReadMetrics {
   /** The free space is measured again after this many bytes were written, or this much time. */
@@ -69,8 +66,16 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   /** A compaction that leaves less than the reserve divided by this is cancelled. */
   private static final int CRITICAL_DIVISOR = 8;
 
+  /** The row cache takes the memory limit divided by this: 8 % of the heap by default. */
+  private static final int ROW_CACHE_DIVISOR = 5;
+
+  private static final long MIN_ROW_CACHE_BYTES = 16 << 20;
+
   private final Path directory;
   private final RocksTables tables;
+  private final RocksFault fault;
+  private final RowCache rows;
+  private final WriteBack writeBack;
   private final RocksReads reads;
   private final RocksReclaimer reclaimer;
   private final WriteThrottle throttle;
@@ -82,14 +87,12 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   private final WriteLatency writeLatency = new WriteLatency();
   private final WriteLatency syncLatency = new WriteLatency();
 
-  /** The first failure. Set once, by the node's thread or the sync thread. */
-  private volatile Optional<String> fault = Optional.empty();
-
   private volatile LongConsumer syncListener = nanos -> {};
   private boolean closed;
   private long durableSequence;
   private long freeBytes;
   private long measuredAt = System.nanoTime() - MEASURE_NANOS;
+  private boolean isLowOnSpace;
   private boolean isShortOfSpace;
   private long measuredAtBytes;
   private WriteThrottle.Backlog backlog = WriteThrottle.Backlog.NONE;
@@ -105,7 +108,16 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     this.throttle =
         new WriteThrottle(options.settings(RocksMemory.class).memtableBytes(), System.nanoTime());
     this.step = options.step();
-    this.reads = new RocksReads(tables, step, this::unreadable);
+    this.fault = new RocksFault(directory);
+    this.rows =
+        new RowCache(Math.max(MIN_ROW_CACHE_BYTES, options.memoryLimitBytes() / ROW_CACHE_DIVISOR));
+    this.writeBack =
+        new WriteBack(
+            rows,
+            changes -> fault.unlessFaulty(() -> tables.writeSorted(changes)),
+            reclaimer::written,
+            step);
+    this.reads = new RocksReads(tables, rows, step, fault::unreadable);
     this.durableSequence = tables.sequence();
     this.syncThread =
         options.durability() == Durability.FSYNC
@@ -166,7 +178,16 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
 
   @Override
   public void commit(Batch batch, Consumer<Result<Void>> durable) {
-    Result<Void> written = write(batch);
+    confirm(write(batch, true), durable);
+  }
+
+  @Override
+  public void commitAhead(Batch batch, Consumer<Result<Void>> durable) {
+    ((ChangeBatch) batch).checkMayOvertake();
+    confirm(write(batch, false), durable);
+  }
+
+  private void confirm(Result<Void> written, Consumer<Result<Void>> durable) {
     if (!written.isOk()) {
       durable.accept(written);
       return;
@@ -185,7 +206,13 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
 
   @Override
   public void commitReplayable(Batch batch, Consumer<Result<Void>> callback) {
-    Result<Void> written = write(batch);
+    checkOpen();
+    ChangeBatch changes = (ChangeBatch) batch;
+    if (changes.isReplayable() && !fault.isPresent()) {
+      writeBack.add(changes.take(), callback);
+      return;
+    }
+    Result<Void> written = write(batch, true);
     if (written.isOk()) {
       step.execute(() -> callback.accept(written));
     } else {
@@ -193,15 +220,18 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     }
   }
 
-  private Result<Void> write(Batch batch) {
+  private Result<Void> write(Batch batch, boolean isAfterDirtyRows) {
     checkOpen();
     List<Change> changes = ((ChangeBatch) batch).take();
     long bytesBefore = tables.writtenBytes();
     writeLatency.begin(System.nanoTime());
-    Result<Void> written = unlessFaulty(() -> tables.write(changes));
+    if (isAfterDirtyRows) {
+      writeBack.flush();
+    }
+    Result<Void> written = fault.unlessFaulty(() -> tables.write(changes));
     writeLatency.end(System.nanoTime(), tables.writtenBytes() - bytesBefore);
     if (written.isOk()) {
-      reads.written(changes);
+      rows.committed(changes);
       reclaimer.written(changes);
     }
     return written;
@@ -226,7 +256,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     syncCount.incrementAndGet();
     long start = System.nanoTime();
     syncLatency.begin(start);
-    Result<Void> result = unlessFaulty(tables::sync);
+    Result<Void> result = fault.unlessFaulty(tables::sync);
     long end = System.nanoTime();
     syncLatency.end(end, 0);
     syncListener.accept(end - start);
@@ -248,7 +278,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
 
   @Override
   public void reclaim() {
-    if (fault.isEmpty() && freeBytes - reserveBytes > storedBytes().orElse(Long.MAX_VALUE)) {
+    if (!fault.isPresent() && freeBytes - reserveBytes > storedBytes().orElse(Long.MAX_VALUE)) {
       reclaimer.startIfDue();
     }
   }
@@ -256,35 +286,17 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   @Override
   public OptionalLong storedBytes() {
     try {
-      return closed ? OptionalLong.empty() : OptionalLong.of(tables.storedBytes());
+      return closed
+          ? OptionalLong.empty()
+          : OptionalLong.of(tables.storedBytes() + rows.dirtyBytes());
     } catch (RocksDBException unknown) {
       return OptionalLong.empty();
     }
   }
 
-  private Result<Void> unlessFaulty(Write write) {
-    try {
-      if (fault.isEmpty()) {
-        write.run();
-      }
-    } catch (RocksDBException e) {
-      remember(e);
-    }
-    return fault
-        .<Result<Void>>map(message -> Result.failed(Failure.Kind.UNAVAILABLE, message))
-        .orElse(Done.RESULT);
-  }
-
-  /** Records the first failure only, unless a sync has overtaken the write that knows the cause. */
-  private synchronized void remember(RocksDBException e) {
-    if (fault.filter(first -> !first.contains("previous error")).isEmpty()) {
-      fault = Optional.of("storage: " + directory + ": " + e.getMessage());
-    }
-  }
-
   @Override
   public Optional<String> failure() {
-    return fault;
+    return fault.message();
   }
 
   @Override
@@ -307,9 +319,10 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
       measuredAtBytes = tables.writtenBytes();
     }
     StorageSpace space = new StorageSpace.Disk(freeBytes, reserveBytes);
-    if (fault.isEmpty() && !closed) {
-      reclaimer.check(space.isLow() || isShortOfSpace);
-      unlessFaulty(tables::flushIdleDeletes);
+    isLowOnSpace = space.isLow();
+    if (!fault.isPresent() && !closed) {
+      reclaimer.check(isLowOnSpace || isShortOfSpace);
+      fault.unlessFaulty(tables::flushIdleDeletes);
     }
     return space;
   }
@@ -318,13 +331,17 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   @Override
   public WritePressure pressure() {
     long now = System.nanoTime();
+    writeBack.startIfDue(now, isLowOnSpace || isShortOfSpace || fault.isPresent());
     if (now - backlogAt >= BACKLOG_NANOS && !closed) {
       backlogAt = now;
-      unlessFaulty(() -> measureBacklog(now));
+      fault.unlessFaulty(() -> measureBacklog(now));
     }
-    return fault.isPresent()
-        ? WritePressure.NONE
-        : throttle.pressure(backlog, tables.writtenBytes(), now);
+    if (fault.isPresent()) {
+      return WritePressure.NONE;
+    }
+    WritePressure ofRocks = throttle.pressure(backlog, tables.writtenBytes(), now);
+    WritePressure ofCache = writeBack.pressure();
+    return ofRocks.isBelow(ofCache) ? ofCache : ofRocks;
   }
 
   private void measureBacklog(long now) throws RocksDBException {
@@ -338,12 +355,23 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   @Override
   public View view() {
     checkOpen();
+    writeBack.flush();
+    // After a failure, rows may remain dirty. They no longer change, so the view can include them.
+    boolean hasDirtyRows = rows.dirtyBytes() > 0;
     Snapshot moment = tables.view();
     return new View() {
       @Override
       public List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes) {
-        return RecordScan.scan(
-            (span, visitor) -> visit(Table.RECORDS, moment, span, visitor), arc, after, maxBytes);
+        checkOpen();
+        return RecordScan.scan(this::visitRecords, arc, after, maxBytes);
+      }
+
+      private void visitRecords(Span span, Predicate<Row> visitor) {
+        if (hasDirtyRows) {
+          reads.visit(Table.RECORDS, span, visitor);
+        } else {
+          reads.visitStored(Table.RECORDS, moment, span, visitor);
+        }
       }
 
       @Override
@@ -390,26 +418,18 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
 
   @Override
   protected void visit(Table table, Span span, Predicate<Row> visitor) {
-    visit(table, null, span, visitor);
-  }
-
-  private void visit(Table table, @Nullable Snapshot moment, Span span, Predicate<Row> visitor) {
     checkOpen();
-    reads.visit(table, moment, span, visitor);
-  }
-
-  private UncheckedIOException unreadable(RocksDBException e) {
-    remember(e);
-    String what = "storage directory " + directory + " cannot be read: " + e.getMessage();
-    return new UncheckedIOException(
-        RocksTables.isDamage(e)
-            ? new DamagedStorageException(what, e)
-            : new StorageFailedException(what, e));
+    reads.visit(table, span, visitor);
   }
 
   /** For tests. */
   RocksTables tables() {
     return tables;
+  }
+
+  /** For tests. */
+  ReadLatency readLatency() {
+    return reads.latency;
   }
 
   private void checkOpen() {
@@ -423,6 +443,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   public void close() {
     if (!closed) {
       closed = true;
+      writeBack.close();
       syncThread.ifPresent(RocksStorage::finish);
       reads.close();
       reclaimer.close();
@@ -433,9 +454,5 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   /** Waits for running syncs: closing the database beneath them would crash the process. */
   private static void finish(ExecutorService thread) {
     CompletableFuture.runAsync(thread::shutdown, thread).join();
-  }
-
-  private interface Write {
-    void run() throws RocksDBException;
   }
 }

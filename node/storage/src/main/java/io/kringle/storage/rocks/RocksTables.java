@@ -6,6 +6,7 @@ import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.StorageOptions;
 import io.kringle.storage.table.CacheMiss;
 import io.kringle.storage.table.Change;
+import io.kringle.storage.table.Keys;
 import io.kringle.storage.table.Row;
 import io.kringle.storage.table.Span;
 import io.kringle.storage.table.Table;
@@ -14,10 +15,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -37,10 +41,14 @@ import org.rocksdb.WriteBatch;
 
 /**
  * Maps the tables to column families of a RocksDB. Not thread-safe, except for {@link #get}, {@link
- * #visit}, {@link #sync}, {@link #flush} and {@link #compact}.
+ * #visit}, {@link #writeSorted}, {@link #sync}, {@link #flush} and {@link #compact}.
  */
 final class RocksTables implements AutoCloseable {
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final int SORTED_BATCH_BYTES = 256 * 1024;
+  private static final Comparator<Change> ROW_ORDER =
+      Comparator.comparing(Change::table).thenComparing(RocksTables::key, Keys.ORDER);
 
   private final RocksTuning tuning;
   private final RocksDB database;
@@ -51,16 +59,16 @@ final class RocksTables implements AutoCloseable {
   private final WriteBatch batch = new WriteBatch();
 
   private final ReadOptions cacheOnly = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
-  private long writtenBytes;
+  private final AtomicLong writtenBytes = new AtomicLong();
   private int openViews;
 
   /**
    * The deletes from the key index since {@link #flushIdleDeletes} flushed, and the last one's
    * time.
    */
-  private long keyDeletes;
+  private final AtomicLong keyDeletes = new AtomicLong();
 
-  private long keyDeletedAt;
+  private volatile long keyDeletedAt;
 
   private RocksTables(RocksTuning tuning, RocksDB database, List<ColumnFamilyHandle> families) {
     this.tuning = tuning;
@@ -228,7 +236,7 @@ final class RocksTables implements AutoCloseable {
     }
   }
 
-  /** Takes a snapshot of the tables, which the caller must release. */
+  /** Takes a snapshot of the tables, which the caller must release. No write may be running. */
   Snapshot view() {
     openViews++;
     return database.getSnapshot();
@@ -239,27 +247,59 @@ final class RocksTables implements AutoCloseable {
     database.releaseSnapshot(view);
   }
 
+  /** Writes changes atomically. */
   void write(List<Change> changes) throws RocksDBException {
     batch.clear();
+    long bytes = 0;
     for (Change change : changes) {
-      add(change, family(change.table()));
+      bytes += add(batch, change);
     }
-    database.write(tuning.write, batch);
+    write(batch, bytes);
   }
 
-  private void add(Change change, ColumnFamilyHandle family) throws RocksDBException {
-    if (change instanceof Change.Put put) {
-      writtenBytes += put.key().size() + put.value().size();
-      batch.put(family, put.key().array(), put.value().array());
-    } else if (change instanceof Change.Remove remove) {
-      batch.delete(family, remove.key().array());
-      if (remove.table() == Table.KEYS) {
-        keyDeletes++;
-        keyDeletedAt = System.nanoTime();
+  /** Sorts puts and removes of distinct rows, and writes them in several batches. */
+  void writeSorted(List<Change> changes) throws RocksDBException {
+    changes.sort(ROW_ORDER);
+    Iterator<Change> left = changes.iterator();
+    try (WriteBatch part = new WriteBatch()) {
+      while (left.hasNext()) {
+        part.clear();
+        long bytes = 0;
+        while (left.hasNext() && bytes < SORTED_BATCH_BYTES) {
+          bytes += add(part, left.next());
+        }
+        write(part, bytes);
       }
-    } else if (change instanceof Change.RemoveSpan remove) {
-      batch.deleteRange(family, remove.span().from().array(), remove.span().to().array());
     }
+  }
+
+  private static Bytes key(Change change) {
+    return change instanceof Change.Put put ? put.key() : ((Change.Remove) change).key();
+  }
+
+  private void write(WriteBatch changes, long bytes) throws RocksDBException {
+    writtenBytes.addAndGet(bytes);
+    database.write(tuning.write, changes);
+  }
+
+  /** Adds a change to a batch, and returns the size of its row. */
+  private int add(WriteBatch target, Change change) throws RocksDBException {
+    ColumnFamilyHandle family = family(change.table());
+    if (change instanceof Change.Put put) {
+      target.put(family, put.key().array(), put.value().array());
+      return put.key().size() + put.value().size();
+    }
+    if (change instanceof Change.Remove remove) {
+      target.delete(family, remove.key().array());
+      if (remove.table() == Table.KEYS) {
+        keyDeletedAt = System.nanoTime();
+        keyDeletes.incrementAndGet();
+      }
+      return remove.key().size();
+    }
+    Span span = ((Change.RemoveSpan) change).span();
+    target.deleteRange(family, span.from().array(), span.to().array());
+    return 0;
   }
 
   /** Returns the sequence number of the latest change, which also grows across restarts. */
@@ -274,7 +314,7 @@ final class RocksTables implements AutoCloseable {
 
   /** Returns the total size of the rows written since opening. */
   long writtenBytes() {
-    return writtenBytes;
+    return writtenBytes.get();
   }
 
   /** Returns the size of the table files, and of the rows that are not in such a file yet. */
@@ -321,8 +361,9 @@ final class RocksTables implements AutoCloseable {
    * RocksDB itself flushes only during further writes.
    */
   void flushIdleDeletes() throws RocksDBException {
-    if (keyDeletes >= RocksTuning.MANY_DELETES && System.nanoTime() - keyDeletedAt >= IDLE_NANOS) {
-      keyDeletes = 0;
+    if (keyDeletes.get() >= RocksTuning.MANY_DELETES
+        && System.nanoTime() - keyDeletedAt >= IDLE_NANOS) {
+      keyDeletes.set(0);
       try (FlushOptions options =
           new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
         // Without a write-ahead log, batches stay atomic only if all tables are flushed together.

@@ -52,6 +52,9 @@ final class RocksTuning implements AutoCloseable {
   /** The number of consecutive delete markers that slows a scan noticeably. */
   static final int MANY_DELETES = 1_000;
 
+  /** Four shards. RocksDB's default makes them too small to hold the block of a large value. */
+  private static final int CACHE_SHARD_BITS = 2;
+
   private static final long INFO_LOG_BYTES = 1L << 20;
   private static final int INFO_LOG_FILES = 2;
   private static final int OPEN_FILES = 512;
@@ -66,7 +69,7 @@ final class RocksTuning implements AutoCloseable {
 
   RocksTuning(Durability durability, RocksMemory memory, WALRecoveryMode damage) {
     memtableBytes = memory.memtableBytes();
-    cache = keep(new LRUCache(memory.cacheBytes()));
+    cache = keep(new LRUCache(memory.cacheBytes(), CACHE_SHARD_BITS));
     boolean withoutWal = durability == Durability.MEMORY;
     database =
         keep(withVerifiedLogs())
@@ -76,6 +79,9 @@ final class RocksTuning implements AutoCloseable {
             .setMaxTotalWalSize(MEMTABLES_IN_WAL * memtableBytes)
             // Without a write-ahead log, only this keeps batches atomic across tables.
             .setAtomicFlush(withoutWal)
+            // A write of the log then does not wait while a write-back fills the memtable. The
+            // price is that a snapshot is stable only if no write was running when it was taken.
+            .setUnorderedWrite(true)
             .setMaxOpenFiles(OPEN_FILES)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setMaxLogFileSize(INFO_LOG_BYTES)

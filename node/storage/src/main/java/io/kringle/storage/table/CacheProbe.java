@@ -24,7 +24,9 @@ public final class CacheProbe implements StorageReader {
 
   private final StorageReader cache;
   private final int maxMisses;
-  private final List<Reads> misses = new ArrayList<>();
+
+  /** Immutable until the first miss, which most dry runs do not have. */
+  private List<Reads> misses = List.of();
 
   private CacheProbe(StorageReader cache, int maxMisses) {
     this.cache = cache;
@@ -49,12 +51,19 @@ public final class CacheProbe implements StorageReader {
     try {
       return read.apply(cache);
     } catch (CacheMiss miss) {
-      misses.add(
+      missed(
           disk -> {
             T unused = read.apply(disk);
           });
       return nothing;
     }
+  }
+
+  private void missed(Reads read) {
+    if (misses.isEmpty()) {
+      misses = new ArrayList<>();
+    }
+    misses.add(read);
   }
 
   private boolean isFull() {
@@ -68,7 +77,13 @@ public final class CacheProbe implements StorageReader {
 
   @Override
   public Optional<Bytes> record(Id id, String key) {
-    return probe(reader -> reader.record(id, key), Optional.empty());
+    // The most frequent read does without the lambda that probe would allocate.
+    try {
+      return isFull() ? Optional.empty() : cache.record(id, key);
+    } catch (CacheMiss miss) {
+      missed(Reads.record(id, key));
+      return Optional.empty();
+    }
   }
 
   @Override
@@ -97,7 +112,7 @@ public final class CacheProbe implements StorageReader {
           });
     } catch (CacheMiss miss) {
       String start = last[0];
-      misses.add(reader -> readKeys(reader, prefix, start));
+      missed(reader -> readKeys(reader, prefix, start));
     }
   }
 

@@ -20,6 +20,20 @@ public final class ChangeBatch implements Batch {
 
   private final List<Change> changes = new ArrayList<>();
   private boolean taken;
+  private boolean hasRows;
+  private boolean isReplayable = true;
+
+  /** Returns whether the batch only puts and removes single records and keys. */
+  public boolean isReplayable() {
+    return isReplayable;
+  }
+
+  /** Throws unless the batch only changes logs and metadata, which may overtake other changes. */
+  public void checkMayOvertake() {
+    if (hasRows) {
+      throw new IllegalArgumentException("commitAhead cannot change records or keys; use commit");
+    }
+  }
 
   public List<Change> take() {
     if (taken) {
@@ -33,6 +47,9 @@ public final class ChangeBatch implements Batch {
     if (taken) {
       throw new IllegalStateException("cannot change a committed batch");
     }
+    boolean isRow = change.table() == Table.RECORDS || change.table() == Table.KEYS;
+    hasRows |= isRow;
+    isReplayable &= isRow && !(change instanceof Change.RemoveSpan);
     changes.add(change);
   }
 

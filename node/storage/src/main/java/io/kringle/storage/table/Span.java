@@ -8,6 +8,10 @@ public record Span(Bytes from, Bytes to) {
     return Keys.ORDER.compare(from, to) >= 0;
   }
 
+  public boolean contains(Bytes key) {
+    return Keys.ORDER.compare(from, key) <= 0 && Keys.ORDER.compare(key, to) < 0;
+  }
+
   /** Returns the part after {@code key}, which may be empty. */
   public Span after(Bytes key) {
     Bytes next = Keys.justAfter(key);

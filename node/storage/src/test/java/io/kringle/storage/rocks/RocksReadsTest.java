@@ -9,9 +9,13 @@ import io.kringle.replication.Reads;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.storage.StorageOptions;
+import io.kringle.storage.table.Change;
+import io.kringle.storage.table.Keys;
+import io.kringle.storage.table.Table;
 import io.kringle.testkit.StepQueue;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
 
 /** Reads from table files that are several times as large as the block cache. */
 final class RocksReadsTest {
@@ -66,7 +71,14 @@ final class RocksReadsTest {
     storage.close();
   }
 
+  private void pretendReadsTake(Duration time) {
+    for (int i = 0; i < 200; i++) {
+      storage.readLatency().add(time.toNanos(), 0);
+    }
+  }
+
   private void load(Reads reads) throws InterruptedException {
+    pretendReadsTake(Duration.ofSeconds(1));
     for (int round = 0; storage.prefetch(reads, 64, () -> {}); round++) {
       assertThat(round).isLessThan(MAX_ROUNDS);
       steps.runOne();
@@ -141,11 +153,49 @@ final class RocksReadsTest {
     List<Integer> loaded = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       int number = i;
+      pretendReadsTake(Duration.ofSeconds(1));
       storage.prefetch(Reads.record(Id.ofKey(key(i)), key(i)), 1, () -> loaded.add(number));
     }
     storage.close();
     steps.run();
 
     assertThat(loaded).isEmpty();
+  }
+
+  @Test
+  void dryRunReadsRecordsFromAFastDiskItself() {
+    for (int i = 0; i < 500; i++) {
+      pretendReadsTake(Duration.ZERO);
+      assertThat(storage.prefetch(Reads.record(Id.ofKey(key(i)), key(i)), 1, () -> {})).isFalse();
+      assertRecord(i);
+    }
+  }
+
+  @Test
+  void loadHandsItsRecordToTheCache() throws InterruptedException, RocksDBException {
+    Id id = Id.ofKey(key(2));
+    assertThat(storage.prefetch(Reads.record(id, key(2)), 1, () -> {})).isTrue();
+    steps.runOne();
+
+    storage.tables().write(List.of(new Change.Remove(Table.RECORDS, Keys.record(id, key(2)))));
+
+    assertRecord(2);
+  }
+
+  @Test
+  void loadGoesPastTheRowsThatDirtyRowsDelete() throws InterruptedException {
+    ArcStorage.Batch batch = storage.batch();
+    for (int i = 0; i < 2 * RECORDS; i += 2) {
+      if (Id.ofKey(key(i)).toBytes()[0] == 0) {
+        batch.removeRecord(Id.ofKey(key(i)), key(i));
+      }
+    }
+    storage.commitReplayable(batch, result -> {});
+    Reads chunk = Reads.chunk(Arc.CIRCLE, Optional.empty(), 8 * 1024);
+
+    load(chunk);
+    chunk.from(storage);
+
+    assertThat(storage.blockingReads()).isZero();
   }
 }

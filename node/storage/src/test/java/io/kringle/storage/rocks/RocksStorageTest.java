@@ -205,7 +205,11 @@ final class RocksStorageTest extends StorageContract {
     storage.commitReplayable(batch, result -> told.add(result.isOk()));
     assertThat(storage.record(Id.MAX, "key")).contains(bytes("value"));
     assertThat(told).isEmpty();
-    steps.run();
+    storage.setShortOfSpace(true);
+    storage.pressure();
+    while (told.isEmpty()) {
+      steps.runOne();
+    }
     assertThat(told).containsExactly(true);
     assertThat(storage.syncs()).isZero();
     storage.close();
