@@ -3,6 +3,7 @@ package io.kringle.storage.memory;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Reads;
 import io.kringle.replication.SpaceLevel;
@@ -33,7 +34,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Simulates the disk of a node across restarts. A batch becomes durable some virtual time after its
- * commit. A crash may lose a suffix of the batches that are not yet durable. Not thread-safe.
+ * commit. A crash may lose a suffix of the batches that are not yet durable. Replayable changes are
+ * held back, and then written as one batch, of which a crash may keep any part. Not thread-safe.
  *
  * <p>The class reuses package-private parts of the real engines. It is therefore in their package,
  * but in a module that applications do not run with.
@@ -45,7 +47,12 @@ public final class SimulatedDisk {
   private static final int MISS_INTERVAL = 3;
   private static final String NO_SPACE = "no space left on disk";
 
-  private final Deque<List<Change>> inFlight = new ArrayDeque<>();
+  /** Replayable changes are held back for this long, or until there are this many. */
+  private static final Duration MAX_HOLD = Duration.ofSeconds(1);
+
+  private static final int MAX_HELD_CHANGES = 256;
+
+  private final Deque<PendingBatch> inFlight = new ArrayDeque<>();
   private LoggedTables durable = new LoggedTables(new Tables());
 
   /** The storage that the running node has open. */
@@ -70,6 +77,8 @@ public final class SimulatedDisk {
   private Optional<RandomGenerator> missRandom = Optional.empty();
 
   private long blockingReads;
+
+  private record PendingBatch(List<Change> changes, boolean isAtomic, long begunAt) {}
 
   /** A snapshot of the durable state, like a backup of a node's directory. */
   public static final class Copy {
@@ -224,6 +233,10 @@ public final class SimulatedDisk {
     return metas;
   }
 
+  private static Result<Void> noSpace() {
+    return Result.failed(Failure.Kind.UNAVAILABLE, NO_SPACE);
+  }
+
   private static boolean holds(Tables tables, Map.Entry<Bytes, Bytes> record) {
     return tables.get(Table.RECORDS, record.getKey()).filter(record.getValue()::equals).isPresent();
   }
@@ -249,7 +262,11 @@ public final class SimulatedDisk {
   public void crash(RandomGenerator random) {
     int made = random.nextInt(inFlight.size() + 1);
     for (int i = 0; i < made; i++) {
-      durable.commit(inFlight.removeFirst());
+      durable.commit(inFlight.removeFirst().changes());
+    }
+    PendingBatch torn = inFlight.peekFirst();
+    if (torn != null && !torn.isAtomic()) {
+      durable.commit(torn.changes().stream().filter(change -> random.nextBoolean()).toList());
     }
     inFlight.clear();
     opened = Optional.empty();
@@ -270,8 +287,11 @@ public final class SimulatedDisk {
     private final Optional<SimulatedCache> cache;
     private final WriteLatency latency = new WriteLatency();
 
-    /** When each pending batch was committed. */
-    private final Deque<Long> begunAt = new ArrayDeque<>();
+    /** The replayable changes that are not written yet, and their callbacks. */
+    private List<Change> held = new ArrayList<>();
+
+    private List<Consumer<Result<Void>>> heldCallbacks = new ArrayList<>();
+    private Optional<Timer> holdTimer = Optional.empty();
 
     private long lastDue;
     private boolean closed;
@@ -285,27 +305,91 @@ public final class SimulatedDisk {
 
     @Override
     public void commit(Batch batch, Consumer<Result<Void>> callback) {
-      List<Change> changes = ((ChangeBatch) batch).take();
+      writeBack();
+      commit(((ChangeBatch) batch).take(), callback);
+    }
+
+    @Override
+    public void commitAhead(Batch batch, Consumer<Result<Void>> callback) {
+      ((ChangeBatch) batch).checkMayOvertake();
+      commit(((ChangeBatch) batch).take(), callback);
+    }
+
+    private void commit(List<Change> changes, Consumer<Result<Void>> callback) {
       faulty |= full;
       if (faulty) {
-        callback.accept(Result.failed(Failure.Kind.UNAVAILABLE, NO_SPACE));
+        callback.accept(noSpace());
         return;
       }
-      tables.commit(changes);
-      cache.ifPresent(rows -> rows.written(changes));
-      inFlight.add(changes);
-      begunAt.add(world.now());
-      latency.begin(begunAt.getFirst());
-      lastDue = Math.max(lastDue, world.now() + delay.toNanos());
+      makeReadable(changes);
+      write(changes, true, callback);
+    }
+
+    @Override
+    public void commitReplayable(Batch batch, Consumer<Result<Void>> callback) {
+      if (faulty || !((ChangeBatch) batch).isReplayable()) {
+        commit(batch, callback);
+        return;
+      }
+      List<Change> changes = ((ChangeBatch) batch).take();
+      makeReadable(changes);
+      held.addAll(changes);
+      heldCallbacks.add(callback);
+      if (held.size() >= MAX_HELD_CHANGES) {
+        writeBack();
+      } else if (holdTimer.isEmpty()) {
+        holdTimer = Optional.of(world.after(MAX_HOLD, this::writeBack));
+      }
+    }
+
+    private void makeReadable(List<Change> changes) {
+      tables.apply(changes);
+      if (cache.isPresent()) {
+        cache.get().written(changes);
+      }
+    }
+
+    private void writeBack() {
+      if (heldCallbacks.isEmpty()) {
+        return;
+      }
+      List<Change> changes = held;
+      List<Consumer<Result<Void>>> callbacks = heldCallbacks;
+      dropHeld();
+      faulty |= full;
+      if (faulty) {
+        world.after(nextDelay(), () -> callbacks.forEach(written -> written.accept(noSpace())));
+      } else {
+        write(changes, false, result -> callbacks.forEach(written -> written.accept(result)));
+      }
+    }
+
+    private void dropHeld() {
+      holdTimer.ifPresent(Timer::cancel);
+      holdTimer = Optional.empty();
+      held = new ArrayList<>();
+      heldCallbacks = new ArrayList<>();
+    }
+
+    private void write(List<Change> changes, boolean isAtomic, Consumer<Result<Void>> callback) {
+      inFlight.add(new PendingBatch(changes, isAtomic, world.now()));
+      latency.begin(inFlight.getFirst().begunAt());
       world.after(
-          Duration.ofNanos(lastDue - world.now()),
+          nextDelay(),
           () -> {
-            durable.commit(inFlight.removeFirst());
-            begunAt.removeFirst();
+            durable.commit(inFlight.removeFirst().changes());
             latency.end(world.now(), 0);
-            Optional.ofNullable(begunAt.peekFirst()).ifPresent(latency::begin);
+            if (!inFlight.isEmpty()) {
+              latency.begin(inFlight.getFirst().begunAt());
+            }
             callback.accept(Done.RESULT);
           });
+    }
+
+    /** Returns how long a write takes that must not overtake the earlier ones. */
+    private Duration nextDelay() {
+      lastDue = Math.max(lastDue, world.now() + delay.toNanos());
+      return Duration.ofNanos(lastDue - world.now());
     }
 
     @Override
@@ -401,7 +485,11 @@ public final class SimulatedDisk {
     @Override
     public void close() {
       closed = true;
-      inFlight.forEach(durable::commit);
+      inFlight.forEach(batch -> durable.commit(batch.changes()));
+      if (!held.isEmpty() && !faulty && !full) {
+        durable.commit(held);
+      }
+      dropHeld();
       inFlight.clear();
       opened = Optional.empty();
     }

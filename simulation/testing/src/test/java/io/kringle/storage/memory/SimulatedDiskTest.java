@@ -44,6 +44,14 @@ final class SimulatedDiskTest extends StorageContract {
     return told;
   }
 
+  private static List<Boolean> commitReplayable(ArcStorage storage, String... keys) {
+    List<Boolean> results = new ArrayList<>();
+    Batch batch = storage.batch();
+    List.of(keys).forEach(key -> batch.putRecord(Id.MAX, key, bytes("v")));
+    storage.commitReplayable(batch, result -> results.add(result.isOk()));
+    return results;
+  }
+
   private List<String> kept() {
     ArcStorage next = create();
     return List.of("1", "2", "3").stream()
@@ -102,6 +110,54 @@ final class SimulatedDiskTest extends StorageContract {
     assertThat(outcomes)
         .containsOnly(List.of(), List.of("1"), List.of("1", "2"), List.of("1", "2", "3"))
         .contains(List.of(), List.of("1", "2", "3"));
+  }
+
+  @Test
+  void crashLosesReplayableChangesThatALogHasOvertaken() throws InterruptedException {
+    ArcStorage storage = create();
+    Batch log = storage.batch();
+    log.putLog(1, 1, bytes("entry"));
+    storage.commitAhead(log, result -> {});
+    commitReplayable(storage, "1");
+    storage.commitAhead(storage.batch(), result -> {});
+    for (int timers = 0; timers < 3; timers++) {
+      steps.runOne();
+    }
+    assertThat(storage.sequence()).isEqualTo(2);
+
+    disk.crash(() -> 0L);
+
+    assertThat(kept()).isEmpty();
+    assertThat(create().log(1, 1, 1, 100)).hasSize(1);
+  }
+
+  @Test
+  void crashKeepsAnyPartOfAWriteBackButNoLaterCommitWithoutAllOfIt() {
+    List<List<String>> outcomes = new ArrayList<>();
+    for (long seed = 0; seed < 128; seed++) {
+      disk.lose();
+      ArcStorage storage = create();
+      commitReplayable(storage, "1", "2");
+      commit(storage, "3");
+      disk.crash(new SplittableRandom(seed));
+      outcomes.add(kept());
+    }
+
+    assertThat(outcomes)
+        .containsOnly(
+            List.of(), List.of("1"), List.of("2"), List.of("1", "2"), List.of("1", "2", "3"));
+  }
+
+  @Test
+  void fullDiskFailsTheWriteBack() {
+    ArcStorage storage = create();
+    List<Boolean> results = commitReplayable(storage, "1");
+    disk.full(true);
+    steps.run();
+
+    assertThat(results).containsExactly(false);
+    assertThat(storage.failure()).isPresent();
+    assertThat(kept()).isEmpty();
   }
 
   @Test
@@ -279,10 +335,14 @@ final class SimulatedDiskTest extends StorageContract {
     @Override
     public Timer after(Duration delay, Runnable task) {
       delays.add(delay.toNanos());
-      steps.execute(task);
-      return () -> {
-        throw new UnsupportedOperationException();
-      };
+      boolean[] isCancelled = {false};
+      steps.execute(
+          () -> {
+            if (!isCancelled[0]) {
+              task.run();
+            }
+          });
+      return () -> isCancelled[0] = true;
     }
 
     @Override
