@@ -1,4 +1,4 @@
-/** Backups and restores: their messages, client, leader and state machine. */
+/** Backups and restores: their messages, client and leader. */
 @NullMarked
 package io.kringle.replication.backup;
 

@@ -316,7 +316,6 @@ public final class LedgerLeader implements LeaderDuty {
     done.accept(page.<Reply>map(LedgerPage::of).orElse(NotLeader.UNKNOWN));
   }
 
-  /** Notifies the listeners of committed items; returns the subscriber counts by entry index. */
   private Reply added(Append append, long sequence) {
     announce();
     return new DataReply.Added(sequence, append.audience, append.items.index());

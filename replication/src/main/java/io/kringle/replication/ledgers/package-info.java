@@ -1,4 +1,4 @@
-/** Ledgers, which are append-only logs: their messages, client, leader and state machine. */
+/** Ledgers, which are append-only logs: their messages, client and leader. */
 @NullMarked
 package io.kringle.replication.ledgers;
 

@@ -44,7 +44,7 @@ public sealed interface RepairMessage extends ReplicationMessage {
    * Carries the next chunk of the requested records.
    *
    * @param after as in the request
-   * @param applied the records reflect the entries up to this index
+   * @param applied the records may reflect the entries up to this index
    */
   record RepairReply(
       long arc,

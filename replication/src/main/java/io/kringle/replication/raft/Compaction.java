@@ -27,8 +27,8 @@ final class Compaction {
     this.cutIndex = replica.log.base();
   }
 
-  void applied(int valueBytes) {
-    bytes += OVERHEAD + valueBytes;
+  void applied(int entryBytes) {
+    bytes += OVERHEAD + entryBytes;
   }
 
   /** Retains the log after {@code index}. */

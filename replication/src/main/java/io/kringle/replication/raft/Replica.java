@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the state of one Raft server (Ongaro, Ousterhout 2014, figure 2) and its records. It makes
@@ -31,7 +32,6 @@ import java.util.function.Consumer;
  * first two only grow, except when a snapshot begins; a committed entry is never truncated.
  */
 public final class Replica implements Journal.Writer {
-  private static final Runnable NO_DRAFT = () -> {};
 
   public final ReplicationContext node;
   public final long arc;
@@ -51,7 +51,7 @@ public final class Replica implements Journal.Writer {
   private long applied;
   private ArcMarks marks;
   private long copied;
-  private Runnable draft = NO_DRAFT;
+  private @Nullable Runnable draft;
   private boolean installing;
   private Optional<String> cursor;
   private boolean repairing;
@@ -194,8 +194,10 @@ public final class Replica implements Journal.Writer {
   @Override
   public void appendDraft() {
     Runnable due = draft;
-    draft = NO_DRAFT;
-    due.run();
+    draft = null;
+    if (due != null) {
+      due.run();
+    }
   }
 
   public void append(Entry entry, Bytes bytes) {

@@ -1,7 +1,4 @@
-/**
- * Raft consensus for one arc: elections, log replication, membership changes and splits. A {@link
- * io.kringle.replication.raft.StateMachine} gives the other entries their meaning.
- */
+/** Raft consensus for one arc: elections, log replication, membership changes and splits. */
 @NullMarked
 package io.kringle.replication.raft;
 

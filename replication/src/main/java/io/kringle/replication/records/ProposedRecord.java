@@ -140,14 +140,23 @@ public final class ProposedRecord {
     return state.asOf(now, 0).evaluate(write, leader.overlay.marks());
   }
 
-  /** Proposes the state after a write of a request, in the entry that has been reserved. */
-  public void write(
+  /**
+   * Proposes the state after a write of a request, in the entry that has been reserved. Returns the
+   * size of what the entry repeats of the record, unless that is small.
+   */
+  public int write(
       RecordMessage.WriteRequest request, Write write, WriteOutcome outcome, long now) {
     long index = leader.overlay.lastIndex();
     replace(
         state
             .asOf(now, index)
             .after(index, now, request.op(), request.endedBefore(), write, outcome));
+    return state.attachedBytes()
+        + OPERATION_BYTES * state.done().size()
+        + state
+            .intent()
+            .map(intent -> intent.others().stream().mapToInt(String::length).sum())
+            .orElse(0);
   }
 
   /** Proposes a tombstone if the record has expired. */

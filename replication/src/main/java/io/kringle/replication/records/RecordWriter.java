@@ -142,9 +142,10 @@ public final class RecordWriter {
       }
       long now = replica.clock.now();
       WriteOutcome outcome = record.evaluate(write, now);
-      record.write(request, write, outcome, now);
+      int repeated = record.write(request, write, outcome, now);
       String payer = proposals.charge(demand(write), request.token(), 1, bytes);
-      proposals.await(op, payer, bytes, () -> new DataReply.WriteReply(outcome, index), this);
+      proposals.await(
+          op, payer, bytes + repeated, () -> new DataReply.WriteReply(outcome, index), this);
     }
 
     private void onLocked(ProposedRecord record) {

@@ -1,4 +1,4 @@
-/** Key-value records: their messages, client, leader and state machine. */
+/** Key-value records: their messages, client and leader. */
 @NullMarked
 package io.kringle.replication.records;
 

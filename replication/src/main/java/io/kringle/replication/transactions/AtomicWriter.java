@@ -37,6 +37,9 @@ import java.util.stream.Stream;
  * after its sender has given up.
  */
 final class AtomicWriter {
+  /** What a request keeps in memory for each key, beside its text. */
+  private static final int KEY_BYTES = 128;
+
   private final ArcLeader leader;
   private final Replica replica;
   private final Overlay overlay;
@@ -86,7 +89,9 @@ final class AtomicWriter {
       this.ids = keys.stream().map(Id::ofKey).toList();
       this.token = token;
       this.done = done;
-      this.bytes = writes.stream().mapToInt(FieldRanges::bytes).sum();
+      this.bytes =
+          writes.stream().mapToInt(FieldRanges::bytes).sum()
+              + keys.stream().mapToInt(key -> KEY_BYTES + key.length()).sum();
       this.demand =
           writes.stream().anyMatch(write -> write.value().isPresent())
               ? Proposals.Demand.DATA
@@ -182,6 +187,7 @@ final class AtomicWriter {
           boolean isBlind =
               i < writes.size() && writes.get(i).condition().equals(WriteCondition.NONE);
           if (isBlind) {
+            found.clear();
             records.held.hold(keys.get(i), bytes, until, this::admit, done);
           }
           return isBlind;
@@ -195,20 +201,25 @@ final class AtomicWriter {
       List<Written> outcomes = new ArrayList<>();
       Verdict verdict = judge(now, outcomes);
       long index = overlay.reserve(entryBytes);
+      int rowBytes = 0;
       if (verdict == Verdict.WRITTEN) {
         if (!overlay.marks().hasTransactions()) {
           overlay.mark(overlay.marks().withTransactions());
         }
         for (int i = 0; i < writes.size(); i++) {
-          found.get(i).write(first, writes.get(i), outcomes.get(i), now);
+          rowBytes += found.get(i).write(first, writes.get(i), outcomes.get(i), now);
         }
       } else {
         outcomes.clear();
-        found.get(0).write(first, first.write(), new WriteOutcome.Contended(), now);
+        rowBytes = found.get(0).write(first, first.write(), new WriteOutcome.Contended(), now);
       }
       Reply reply = new AtomicReply(verdict, outcomes, index);
       leader.proposals.await(
-          op, leader.proposals.charge(demand, token, 1, bytes), bytes, () -> reply, done);
+          op,
+          leader.proposals.charge(demand, token, 1, bytes),
+          bytes + rowBytes,
+          () -> reply,
+          done);
       if (verdict == Verdict.WRITTEN) {
         keys.forEach(key -> turns.release(key, first.turn()));
       }
@@ -219,10 +230,14 @@ final class AtomicWriter {
         return Verdict.SCATTERED;
       }
       for (int i = 0; i < writes.size(); i++) {
+        WriteOutcome outcome = found.get(i).evaluate(writes.get(i), now);
         if (found.get(i).isLocked()
             || turns.isTakenByOther(keys.get(i), first.turn())
-            || !(found.get(i).evaluate(writes.get(i), now) instanceof Written written)) {
+            || outcome instanceof WriteOutcome.Conflict) {
           return Verdict.CONFLICT;
+        }
+        if (!(outcome instanceof Written written)) {
+          return Verdict.SCATTERED;
         }
         outcomes.add(written);
       }

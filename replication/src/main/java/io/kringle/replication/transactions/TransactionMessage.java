@@ -97,7 +97,7 @@ public sealed interface TransactionMessage extends ClientMessage {
             first.write().is(Edit.Prepare.class)
                 ? write.is(Edit.Prepare.class)
                 : write.edit().isEmpty() || write.is(Edit.KeepExpiry.class);
-        if (!isOfItsKind || write.token() != 0 || !keys.add(write.key())) {
+        if (!isOfItsKind || !keys.add(write.key())) {
           throw new IllegalArgumentException("a transaction has an invalid write, or two of a key");
         }
       }
@@ -126,7 +126,10 @@ public sealed interface TransactionMessage extends ClientMessage {
       WRITTEN,
       /** None has, because a record has changed or belongs to another transaction. */
       CONFLICT,
-      /** None has, because they lie in several arcs or do not fit one entry. */
+      /**
+       * None has, and they must be sent one by one: they do not fit one arc or one entry, or one is
+       * fenced.
+       */
       SCATTERED
     }
 

@@ -78,11 +78,8 @@ public final class ChangeHistory {
     return now;
   }
 
-  /** Adds hints for changes that have just been applied. */
-  public void add(Arc arc, List<Hint> hints) {
-    if (hints.isEmpty()) {
-      return;
-    }
+  /** Adds the hint for a change that has just been applied. */
+  public void add(Arc arc, Hint hint) {
     long now = clock();
     Slice slice = newest.get(arc);
     if (slice == null || now - slice.begunAt() > SLICE_NANOS) {
@@ -90,7 +87,7 @@ public final class ChangeHistory {
       slices.add(slice);
       newest.put(arc, slice);
     }
-    slice.hints().addAll(hints);
+    slice.hints().add(hint);
     if (slice.hints().size() > MAX_UNMERGED) {
       List<Hint> merged = Hints.merged(slice.hints(), arc, MAX_HINTS);
       slice.hints().clear();
@@ -112,7 +109,7 @@ public final class ChangeHistory {
     return report -> {
       long since = new TimedReport(report, askedAt, clock()).since(arc);
       if (interruptions == before && clock() - since > span(arc)) {
-        add(arc, report.hints());
+        report.hints().forEach(hint -> add(arc, hint));
         starts.addFirst(new Start(arc, since, clock()));
       }
     };

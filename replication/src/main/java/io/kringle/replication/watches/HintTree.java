@@ -27,7 +27,6 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -88,14 +87,13 @@ public final class HintTree {
   }
 
   private void applied(Arc arc, long index, Entry.Rows entry) {
-    List<Hint> hints = new ArrayList<>(entry.rows().size());
+
     for (int i = 0; i < entry.rows().size(); i++) {
       RowChange row = entry.rows().get(i);
       if (row.has(RowChange.NEW_VERSION | RowChange.LOCKED)) {
-        hints.add(Hints.of(row.key(), arc, index));
+        history.add(arc, Hints.of(row.key(), arc, index));
       }
     }
-    history.add(arc, hints);
   }
 
   /** Makes this node's watches poll all leaders, so that no node can hide another's changes. */

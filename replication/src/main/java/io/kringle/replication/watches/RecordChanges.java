@@ -59,15 +59,20 @@ final class RecordChanges {
     this.replica = replica;
     this.isInvalidation = isInvalidation;
     this.since = start(replica);
-    for (long index = since + 1; index <= replica.applied(); index++) {
+    long bytes = 0;
+    for (long index = replica.applied(); index > since; index--) {
       if (replica.log.entry(index) instanceof Entry.Rows entry) {
         for (RowChange row : entry.rows()) {
+          bytes += row.key().length() + row.value().size();
           boolean isRecord = row.value().size() > 0 && !StorageKeys.isReserved(row.key());
-          if (isRecord && (isInvalidation || row.has(RowChange.NEW_VERSION))) {
+          if (isRecord
+              && (isInvalidation || row.has(RowChange.NEW_VERSION))
+              && !byKey.containsKey(row.key())) {
             update(new Changed(index, row.key(), row.id()));
           }
         }
       }
+      since = bytes > LOOK_BACK_BYTES ? Math.max(since, index - 1) : since;
     }
   }
 

@@ -170,7 +170,7 @@ final class CacheMissTest {
     Cluster.Node leader = leaderOf("k1");
     cluster.partition(
         cluster.live().stream().filter(each -> !each.equals(leader)).limit(1).toList());
-    IntStream.range(0, 8).forEach(i -> ok(leader.put("k1", "x".repeat(100_000))));
+    IntStream.range(0, 8).forEach(i -> ok(leader.put("k1", i + "x".repeat(100_000))));
     cluster.run(Duration.ofMillis(100));
     cold(cluster::heal);
     assertThat(cluster.replicasAgree()).isTrue();

@@ -90,12 +90,18 @@ final class LogTable implements MemoryTable {
     }
   }
 
-  private @Nullable Page find(Position page) {
-    if (!page.equals(latestPosition)) {
-      latestPosition = page;
-      latest = pages.get(page);
+  private @Nullable Page find(Bytes key) {
+    long arc = Keys.arcOf(key);
+    long number = Keys.indexOf(key) >>> Page.BITS;
+    if (latestPosition == null || latestPosition.arc != arc || latestPosition.index != number) {
+      latestPosition = new Position(arc, number);
+      latest = pages.get(latestPosition);
     }
     return latest;
+  }
+
+  private static int inPage(Bytes key) {
+    return (int) Keys.indexOf(key) & (Page.SIZE - 1);
   }
 
   @Override
@@ -108,31 +114,28 @@ final class LogTable implements MemoryTable {
 
   @Override
   public Optional<Bytes> get(Bytes key) {
-    Position position = Position.of(key);
-    Page page = find(position.page());
-    return page == null ? Optional.empty() : Optional.ofNullable(page.entries[position.inPage()]);
+    Page page = find(key);
+    return page == null ? Optional.empty() : Optional.ofNullable(page.entries[inPage(key)]);
   }
 
   @Override
   public void put(Bytes key, Bytes value) {
-    Position position = Position.of(key);
-    Page page = find(position.page());
+    Page page = find(key);
     if (page == null) {
       page = new Page();
-      pages.put(position.page(), page);
+      pages.put(Position.of(key).page(), page);
       latest = page;
     }
-    heapBytes += page.set(position.inPage(), value);
+    heapBytes += page.set(inPage(key), value);
   }
 
   @Override
   public void remove(Bytes key) {
-    Position position = Position.of(key);
-    Page page = find(position.page());
+    Page page = find(key);
     if (page != null) {
-      heapBytes += page.set(position.inPage(), null);
+      heapBytes += page.set(inPage(key), null);
       if (page.count == 0) {
-        pages.remove(position.page());
+        pages.remove(Position.of(key).page());
         latest = null;
       }
     }

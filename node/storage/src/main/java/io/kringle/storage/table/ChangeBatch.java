@@ -18,7 +18,7 @@ public final class ChangeBatch implements Batch {
    */
   private static final long RANGE_WORTHWHILE = 1_000;
 
-  private final List<Change> changes = new ArrayList<>();
+  private final List<Change> changes = new ArrayList<>(2);
   private boolean taken;
   private boolean hasRows;
   private boolean isReplayable = true;

@@ -1,5 +1,6 @@
 package io.kringle.storage.table;
 
+import io.kringle.common.BigEndian;
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.ring.Arc;
@@ -35,7 +36,7 @@ public final class Keys {
   }
 
   public static long arcOf(Bytes key) {
-    return ByteBuffer.wrap(key.array()).getLong();
+    return BigEndian.getLong(key.array(), 0);
   }
 
   public static Span metas() {
@@ -43,11 +44,14 @@ public final class Keys {
   }
 
   public static Bytes log(long arc, long index) {
-    return Bytes.of(ByteBuffer.allocate(LOG_BYTES).putLong(arc).putLong(index).array());
+    byte[] key = new byte[LOG_BYTES];
+    BigEndian.putLong(key, 0, arc);
+    BigEndian.putLong(key, Long.BYTES, index);
+    return Bytes.of(key);
   }
 
   public static long indexOf(Bytes logKey) {
-    return ByteBuffer.wrap(logKey.array()).getLong(Long.BYTES);
+    return BigEndian.getLong(logKey.array(), Long.BYTES);
   }
 
   /** Log entries from {@code first} to {@code last} inclusive. */

@@ -1,5 +1,6 @@
 package io.kringle.storage.table;
 
+import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 
@@ -35,7 +36,7 @@ final class RecordCount {
   boolean add(Row row) {
     full = counted == SAMPLE_RECORDS || budget.isSpent();
     if (!full) {
-      counted++;
+      counted += StorageKeys.isValue(Keys.recordKey(row.key()).key()) ? 0 : 1;
       last = Id.fromBytes(row.key().array(), 0);
       budget.spend(row.value().size());
     }

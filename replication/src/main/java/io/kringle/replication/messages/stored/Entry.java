@@ -77,7 +77,7 @@ public sealed interface Entry extends Message {
       return !rows.isEmpty() || !items.isEmpty();
     }
 
-    /** Adds the changes within a range to a batch, and returns the size of their values. */
+    /** Adds the changes within a range to a batch, and returns their approximate size. */
     public int writeTo(ArcStorage.Batch batch, Codec codec, Arc range, long index) {
       int bytes = 0;
       for (int i = 0; i < rows.size(); i++) {
@@ -106,9 +106,12 @@ public sealed interface Entry extends Message {
       for (ItemCollections.Item item : puts) {
         Stored stored = new Stored.CollectionItem(index, item.value());
         batch.putRecord(collection, prefix + item.key(), RecordChecksum.close(codec, stored));
-        bytes += item.value().size();
+        bytes += item.key().length() + item.value().size();
       }
-      removed.forEach(key -> batch.removeRecord(collection, prefix + key));
+      for (String key : removed) {
+        batch.removeRecord(collection, prefix + key);
+        bytes += key.length();
+      }
       return bytes;
     }
   }

@@ -48,6 +48,6 @@ public record RowChange(Id id, String key, Bytes value, int flags) {
     } else if (has(UNINDEXED)) {
       batch.removeKey(key);
     }
-    return value.size();
+    return Id.BYTES + key.length() + value.size();
   }
 }

@@ -1,6 +1,5 @@
 /**
- * The sorted maps in which replicated services keep their state: their messages, client, leader and
- * state machine.
+ * The sorted maps in which replicated services keep their state: their messages, client and leader.
  */
 @NullMarked
 package io.kringle.replication.service.collections;

@@ -41,7 +41,7 @@ final class LoggedTables {
   }
 
   private void flush() {
-    flushed = latest.copy();
+    log.forEach(flushed::commit);
     log.clear();
     damagedAt = WHOLE;
   }

@@ -61,7 +61,7 @@ public final class SimulatedDisk {
   private Duration delay = QUICK;
   private boolean full;
   private SpaceLevel spaceLevel = SpaceLevel.OK;
-  private Optional<StorageSpace> exactSpace = Optional.empty();
+  private StorageSpace space = StorageSpace.Disk.of(SpaceLevel.OK);
   private WritePressure pressure = WritePressure.NONE;
 
   /** Whether a commit has failed since the disk was opened. All later commits then fail too. */
@@ -137,13 +137,13 @@ public final class SimulatedDisk {
   /** Sets the reported level of free space. This does not make commits fail. */
   public void spaceLevel(SpaceLevel left) {
     spaceLevel = left;
-    exactSpace = Optional.empty();
+    space = StorageSpace.Disk.of(left);
   }
 
   /** Sets the exact space that the disk reports. */
   public void space(StorageSpace left) {
     spaceLevel = left.level();
-    exactSpace = Optional.of(left);
+    space = left;
   }
 
   /** Sets the reported write pressure, as if flushes or compactions were behind. */
@@ -414,7 +414,7 @@ public final class SimulatedDisk {
 
     @Override
     public StorageSpace space() {
-      return exactSpace.orElse(StorageSpace.Disk.of(spaceLevel));
+      return space;
     }
 
     @Override
