@@ -19,6 +19,9 @@ public final class Callbacks {
       List<T> inputs, BiConsumer<T, Consumer<R>> operation, Consumer<List<R>> done) {
     if (inputs.isEmpty()) {
       done.accept(List.of());
+    } else if (inputs.size() == 1) {
+      operation.accept(inputs.get(0), result -> done.accept(List.of(result)));
+      return;
     }
     Map<Integer, R> results = new TreeMap<>();
     for (int i = 0; i < inputs.size(); i++) {

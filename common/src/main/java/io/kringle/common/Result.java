@@ -29,10 +29,14 @@ public sealed interface Result<T> {
 
   /** Returns all values, or the first failure. */
   static <T> Result<List<T>> all(List<Result<T>> results) {
-    List<T> values = new ArrayList<>();
-    List<Failure> failures = new ArrayList<>();
-    results.forEach(result -> result.fold(values::add, failures::add));
-    return failures.isEmpty() ? ok(values) : failed(failures.get(0));
+    List<T> values = new ArrayList<>(results.size());
+    for (Result<T> result : results) {
+      if (result instanceof Failed<T> failed) {
+        return failed(failed.failure());
+      }
+      values.add(((Ok<T>) result).value());
+    }
+    return ok(values);
   }
 
   /** Applies the function that matches the outcome. */

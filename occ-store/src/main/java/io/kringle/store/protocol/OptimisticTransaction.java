@@ -17,6 +17,7 @@ import io.kringle.store.protocol.KeyValues.Entry;
 import io.kringle.store.protocol.TransactionBody.Committed;
 import io.kringle.store.protocol.TransactionBody.Decision;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -121,19 +122,26 @@ final class OptimisticTransaction<T> {
 
     @Override
     public void read(List<String> keys, Consumer<Result<List<Entry>>> answered) {
-      keys.stream()
-          .filter(granted::containsKey)
-          .forEach(key -> reads.put(key, granted.remove(key)));
-      List<String> missing = keys.stream().filter(key -> !reads.containsKey(key)).toList();
+      List<String> missing = new ArrayList<>(keys.size());
+      for (String key : keys) {
+        if (granted.containsKey(key)) {
+          reads.put(key, granted.remove(key));
+        } else if (!reads.containsKey(key)) {
+          missing.add(key);
+        }
+      }
       fetch(
           missing,
           Optional.empty(),
           reads,
-          result -> answered.accept(result.map(count -> keys.stream().map(this::entry).toList())));
+          result -> answered.accept(result.map(count -> entries(keys))));
     }
 
-    private Entry entry(String key) {
-      return Store.entry(key, Objects.requireNonNull(reads.get(key)).record());
+    private List<Entry> entries(List<String> keys) {
+      List<Entry> entries = new ArrayList<>(keys.size());
+      keys.forEach(
+          key -> entries.add(Store.entry(key, Objects.requireNonNull(reads.get(key)).record())));
+      return entries;
     }
 
     private void fetch(
@@ -193,20 +201,24 @@ final class OptimisticTransaction<T> {
       isDecided = true;
       slow.cancel();
       timeout.cancel();
-      List<Write> writes = decision.writes();
-      writes.stream()
-          .flatMap(write -> store.violation(write).stream())
-          .findFirst()
-          .or(() -> take(writes.stream().mapToLong(FieldRanges::bytes).sum()))
+      Optional<Failure> violation = Optional.empty();
+      long written = 0;
+      for (Write write : decision.writes()) {
+        violation = violation.isPresent() ? violation : store.violation(write);
+        written += FieldRanges.bytes(write);
+      }
+      (violation.isPresent() ? violation : take(written))
           .ifPresentOrElse(failure -> end(Result.failed(failure)), () -> commit(decision));
     }
 
     private void commit(Decision<T> decision) {
       Set<String> keys = new LinkedHashSet<>(reads.keySet());
       decision.writes().forEach(write -> keys.add(write.key()));
-      turns.stream()
-          .filter(key -> !keys.contains(key))
-          .forEach(key -> records.release(key, turnId));
+      for (String key : turns) {
+        if (!keys.contains(key)) {
+          records.release(key, turnId);
+        }
+      }
       turns.retainAll(keys);
       Consumer<Optional<List<Written>>> onOutcome =
           outcomes ->

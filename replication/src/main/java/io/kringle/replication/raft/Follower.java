@@ -109,7 +109,9 @@ public final class Follower {
       reply(from, false, replica.log.last(), 0);
       return false;
     }
-    roles.follow(message.term(), Optional.of(from));
+    roles.follow(
+        message.term(),
+        from.equals(replica.leader().orElse(null)) ? replica.leader() : Optional.of(from));
     return true;
   }
 

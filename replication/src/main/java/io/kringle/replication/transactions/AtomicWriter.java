@@ -57,6 +57,10 @@ final class AtomicWriter {
   }
 
   void write(WriteAtomically request, String token, Consumer<Reply> done) {
+    if (!request.isWellFormed()) {
+      done.accept(new AtomicReply(Verdict.SCATTERED, List.of(), replica.known()));
+      return;
+    }
     Attempt attempt = new Attempt(request, token, done);
     leader.inAnyOrder(attempt.bytes, attempt::dryRun, attempt::admit, done);
   }

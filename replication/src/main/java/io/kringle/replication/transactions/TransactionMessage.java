@@ -89,26 +89,27 @@ public sealed interface TransactionMessage extends ClientMessage {
     public WriteAtomically {
       others = Ranges.atMost("writes", Transactions.MAX_KEYS - 1, others);
       reads = Ranges.atMost("reads", Transactions.MAX_KEYS, reads);
-      Set<String> keys = new HashSet<>();
-      for (Write write : writes(first, others)) {
+      for (Write write : others) {
         FieldRanges.require(FieldRanges.validateKey(write.key()));
         FieldRanges.require(FieldRanges.validateTtl(write.timeToLive()));
-        boolean isOfItsKind =
-            first.write().is(Edit.Prepare.class)
-                ? write.is(Edit.Prepare.class)
-                : write.edit().isEmpty() || write.is(Edit.KeepExpiry.class);
-        if (!isOfItsKind || !keys.add(write.key())) {
-          throw new IllegalArgumentException("a transaction has an invalid write, or two of a key");
-        }
       }
     }
 
-    private static List<Write> writes(RecordMessage.WriteRequest first, List<Write> others) {
+    public List<Write> writes() {
       return Stream.concat(Stream.of(first.write()), others.stream()).toList();
     }
 
-    public List<Write> writes() {
-      return writes(first, others);
+    /** Whether the keys are distinct, and the writes are only prepares or only plain ones. */
+    boolean isWellFormed() {
+      Set<String> keys = new HashSet<>();
+      boolean prepares = first.write().is(Edit.Prepare.class);
+      return writes().stream()
+          .allMatch(
+              write ->
+                  keys.add(write.key())
+                      && (prepares
+                          ? write.is(Edit.Prepare.class)
+                          : write.edit().isEmpty() || write.is(Edit.KeepExpiry.class)));
     }
 
     @Override

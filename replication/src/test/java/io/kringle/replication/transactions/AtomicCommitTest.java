@@ -19,6 +19,7 @@ import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.RecordMessage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
+import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -199,5 +200,23 @@ final class AtomicCommitTest {
     assertThat(value(commit(List.of(), puts(keys)))).isPresent();
 
     assertThat(versions(keys)).containsOnly(2L);
+  }
+
+  @Test
+  void aRequestWithOtherEditsOrRepeatedKeysHasNoEffect() {
+    String key = keys("k", true, 1).get(0);
+    for (Write other : List.of(put("k", "again"), Write.increment(key, 1))) {
+      Message request =
+          new TransactionMessage.WriteAtomically(
+              new RecordMessage.WriteRequest(new OpId(1, 1), put("k", "new"), 0, 0),
+              List.of(other),
+              List.of());
+
+      assertThat(
+              ((TransactionMessage.AtomicReply) cluster.node(0).askLeader(Id.ofKey("k"), request))
+                  .outcomes())
+          .isEmpty();
+    }
+    assertThat(versions(List.of("k", key))).containsOnly(0L);
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle.bench;
 
 import com.sun.management.ThreadMXBean;
+import io.kringle.Update;
 import io.kringle.WriteCondition;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
@@ -9,6 +10,8 @@ import io.kringle.node.NodeStack;
 import io.kringle.node.Schemas;
 import io.kringle.node.config.StackConfig;
 import io.kringle.pubsub.runtime.TopicsLayer;
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Write;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -16,6 +19,8 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.storage.memory.SimulatedDisk;
+import io.kringle.store.protocol.TransactionBody;
+import io.kringle.store.protocol.UpdateOptions;
 import io.kringle.store.runtime.StoreLayer;
 import io.kringle.testkit.Simulation;
 import java.lang.management.ManagementFactory;
@@ -23,8 +28,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Counts the network messages, their bytes and the allocated bytes that one operation costs on all
@@ -38,6 +45,7 @@ public final class CostBenchmark {
   private static final int OPERATIONS = 10_000;
   private static final int IN_FLIGHT = 16;
   private static final Duration SETTLING = Duration.ofMinutes(1);
+
   private static final Duration LIMIT = Duration.ofHours(1);
   private static final Bytes VALUE = Bytes.utf8("v".repeat(100));
   private static final String TOPIC = "topic";
@@ -46,16 +54,19 @@ public final class CostBenchmark {
   private final Simulation simulation = new Simulation(1, this::throughBytes);
   private final SplittableRandom random = new SplittableRandom(1);
   private final List<Node> nodes = new ArrayList<>();
+  private final UnaryOperator<ArcStorage> storages;
   private long messages;
   private long bytes;
 
   private record Node(World world, NodeStack stack) {}
 
-  private interface Operation {
+  interface Operation {
     void begin(NodeStack node, Consumer<Result<?>> done);
   }
 
-  private CostBenchmark() {
+  /** {@code storages} may wrap the storage of each node. */
+  CostBenchmark(UnaryOperator<ArcStorage> storages) {
+    this.storages = storages;
     for (int i = 0; i < NODES; i++) {
       // Evenly spaced, so that each node leads a third of the keys.
       Id id = Id.ofHex(String.format("%02x%038x", 256 / NODES * i, 0));
@@ -81,7 +92,7 @@ public final class CostBenchmark {
             codec,
             self,
             StackConfig.DEFAULT,
-            new SimulatedDisk().open(world),
+            storages.apply(new SimulatedDisk().open(world)),
             new RememberedPeers());
     if (nodes.isEmpty()) {
       stack.lifecycle().create(Id.ofKey("ring"), List.of(), done -> {});
@@ -103,12 +114,46 @@ public final class CostBenchmark {
     return "key " + random.nextInt(KEYS);
   }
 
-  private void put(NodeStack node, Consumer<Result<?>> done) {
+  void put(NodeStack node, Consumer<Result<?>> done) {
     StoreLayer.store(node).put(key(), VALUE, WriteCondition.NONE, done::accept);
   }
 
   private void get(NodeStack node, Consumer<Result<?>> done) {
     StoreLayer.store(node).get(key(), done::accept);
+  }
+
+  void update(NodeStack node, Consumer<Result<?>> done) {
+    StoreLayer.store(node)
+        .update(
+            key(),
+            (current, resolved) -> resolved.accept(Result.ok(Update.set(VALUE))),
+            UpdateOptions.DEFAULT,
+            done::accept);
+  }
+
+  /** Reads and writes one key. */
+  void transact(NodeStack node, Consumer<Result<?>> done) {
+    String key = key();
+    List<Write> writes = List.of(new Write(key, WriteCondition.NONE, Optional.of(VALUE)));
+    StoreLayer.store(node)
+        .<Boolean>transact(
+            (reader, decided) ->
+                reader.read(
+                    List.of(key),
+                    read ->
+                        decided.accept(
+                            new TransactionBody.Decision<>(writes, read.map(found -> true)))),
+            done::accept);
+  }
+
+  List<NodeStack> stacks() {
+    return nodes.stream().map(Node::stack).toList();
+  }
+
+  /** Runs one operation alone, and lets some time pass for what follows its response. */
+  void once(Operation operation, Duration rest) {
+    new Run(operation, 1).toTheEnd();
+    simulation.run(rest);
   }
 
   private void publish(NodeStack node, Consumer<Result<?>> done) {
@@ -173,9 +218,11 @@ public final class CostBenchmark {
 
   /** Runs it, and prints a line for each kind of operation. */
   public static void main(String[] arguments) {
-    CostBenchmark benchmark = new CostBenchmark();
+    CostBenchmark benchmark = new CostBenchmark(UnaryOperator.identity());
     benchmark.measure("put", benchmark::put);
     benchmark.measure("get", benchmark::get);
     benchmark.measure("publish", benchmark::publish);
+    benchmark.measure("update", benchmark::update);
+    benchmark.measure("transaction", benchmark::transact);
   }
 }

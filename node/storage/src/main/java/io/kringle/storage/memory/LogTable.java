@@ -4,8 +4,7 @@ import io.kringle.common.Bytes;
 import io.kringle.storage.table.Keys;
 import io.kringle.storage.table.Row;
 import io.kringle.storage.table.Span;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -23,7 +22,9 @@ final class LogTable implements MemoryTable {
   private final NavigableMap<Position, Page> pages = new TreeMap<>();
 
   /** Caches the last lookup, as the next one usually hits the same page. */
-  private @Nullable Position latestPosition;
+  private long latestArc;
+
+  private long latestNumber = -1;
 
   private @Nullable Page latest;
   private long heapBytes;
@@ -93,9 +94,10 @@ final class LogTable implements MemoryTable {
   private @Nullable Page find(Bytes key) {
     long arc = Keys.arcOf(key);
     long number = Keys.indexOf(key) >>> Page.BITS;
-    if (latestPosition == null || latestPosition.arc != arc || latestPosition.index != number) {
-      latestPosition = new Position(arc, number);
-      latest = pages.get(latestPosition);
+    if (arc != latestArc || number != latestNumber) {
+      latestArc = arc;
+      latestNumber = number;
+      latest = pages.get(new Position(arc, number));
     }
     return latest;
   }
@@ -143,9 +145,21 @@ final class LogTable implements MemoryTable {
 
   @Override
   public void remove(Span span) {
-    List<Bytes> keys = new ArrayList<>();
-    visit(span, row -> keys.add(row.key()));
-    keys.forEach(this::remove);
+    Position from = Position.from(span.from());
+    Position to = Position.from(span.to());
+    Iterator<Map.Entry<Position, Page>> within =
+        pages.subMap(from.page(), true, to.page(), true).entrySet().iterator();
+    while (within.hasNext()) {
+      Map.Entry<Position, Page> each = within.next();
+      int end = each.getKey().equals(to.page()) ? to.inPage() : Page.SIZE;
+      for (int i = each.getKey().equals(from.page()) ? from.inPage() : 0; i < end; i++) {
+        heapBytes += each.getValue().set(i, null);
+      }
+      if (each.getValue().count == 0) {
+        within.remove();
+      }
+    }
+    latestNumber = -1;
   }
 
   @Override

@@ -67,7 +67,7 @@ final class TreeTable implements MemoryTable {
 
   @Override
   public void put(Bytes key, Bytes value) {
-    MutableRow known = index == null ? null : index.get(key);
+    MutableRow known = index == null ? inOrder.get(key) : index.get(key);
     heapBytes += HeapUsage.ofRow(key, value);
     if (known != null) {
       release(known);
@@ -75,7 +75,7 @@ final class TreeTable implements MemoryTable {
       return;
     }
     MutableRow cell = new MutableRow(key, value);
-    release(inOrder.put(key, cell));
+    inOrder.put(key, cell);
     if (index != null) {
       index.put(key, cell);
     }

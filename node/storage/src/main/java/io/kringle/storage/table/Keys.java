@@ -29,6 +29,8 @@ public final class Keys {
   /** The upper bound of all records. */
   private static final Bytes RECORDS_END = afterPrefix(Id.MAX.toBytes());
 
+  private static final char MAX_ASCII = 0x7f;
+
   private Keys() {}
 
   public static Bytes meta(long arc) {
@@ -60,10 +62,17 @@ public final class Keys {
   }
 
   public static Bytes record(Id id, String key) {
-    byte[] utf8 = key.getBytes(StandardCharsets.UTF_8);
-    byte[] position = new byte[Id.BYTES + utf8.length];
+    byte[] position = new byte[Id.BYTES + key.length()];
     id.writeTo(position, 0);
-    System.arraycopy(utf8, 0, position, Id.BYTES, utf8.length);
+    for (int i = 0; i < key.length(); i++) {
+      if (key.charAt(i) > MAX_ASCII) {
+        byte[] utf8 = key.getBytes(StandardCharsets.UTF_8);
+        position = Arrays.copyOf(position, Id.BYTES + utf8.length);
+        System.arraycopy(utf8, 0, position, Id.BYTES, utf8.length);
+        break;
+      }
+      position[Id.BYTES + i] = (byte) key.charAt(i);
+    }
     return Bytes.of(position);
   }
 

@@ -333,7 +333,9 @@ public final class SimulatedDisk {
       }
       List<Change> changes = ((ChangeBatch) batch).take();
       makeReadable(changes);
-      held.addAll(changes);
+      for (int i = 0; i < changes.size(); i++) {
+        held.add(changes.get(i));
+      }
       heldCallbacks.add(callback);
       if (held.size() >= MAX_HELD_CHANGES) {
         writeBack();
