@@ -237,14 +237,9 @@ public interface ItemCollections {
       removed = List.copyOf(removed);
     }
 
-    /** Creates a change that is charged to no token. */
-    public Change(List<Item> puts, List<String> removed, boolean addsData) {
-      this(puts, removed, addsData, FairShare.ANONYMOUS);
-    }
-
     /** Creates a change that only advances existing data. */
     public Change(List<Item> puts, List<String> removed) {
-      this(puts, removed, false);
+      this(puts, removed, false, FairShare.ANONYMOUS);
     }
 
     /** Returns the size of the items and keys, counting three bytes per character. */

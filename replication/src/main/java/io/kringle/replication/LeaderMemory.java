@@ -55,10 +55,14 @@ public final class LeaderMemory {
   private boolean isTrimScheduled;
   private int unloaded;
 
-  /** State in the memory of a leader. Its sizes must be cheap to compute. */
+  /**
+   * State in the memory of a leader. Its sizes must be cheap to compute. The defaults suit a cache.
+   */
   public interface MemoryUser {
     /** Returns the bytes that work in progress needs. */
-    long requiredBytes();
+    default long requiredBytes() {
+      return 0;
+    }
 
     /** Returns the bytes that {@link #dropCached} frees. */
     long cachedBytes();
@@ -67,10 +71,12 @@ public final class LeaderMemory {
     void dropCached();
 
     /** Returns whether the state can be rebuilt later from what is stored now. */
-    boolean canUnload();
+    default boolean canUnload() {
+      return false;
+    }
 
     /** Drops the state and closes its account. Called in a step of its own. */
-    void unload();
+    default void unload() {}
   }
 
   /** Creates a budget of a tenth of the node's heap. */
@@ -106,11 +112,6 @@ public final class LeaderMemory {
 
   private record Cache(LongSupplier bytes, Runnable shrink) implements MemoryUser {
     @Override
-    public long requiredBytes() {
-      return 0;
-    }
-
-    @Override
     public long cachedBytes() {
       return bytes.getAsLong();
     }
@@ -118,16 +119,6 @@ public final class LeaderMemory {
     @Override
     public void dropCached() {
       shrink.run();
-    }
-
-    @Override
-    public boolean canUnload() {
-      return false;
-    }
-
-    @Override
-    public void unload() {
-      throw new IllegalStateException("a cache cannot be unloaded");
     }
   }
 

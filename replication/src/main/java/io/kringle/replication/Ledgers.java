@@ -59,8 +59,10 @@ public interface Ledgers {
    * @param done the committed retention; {@code UNAVAILABLE} if it was not and will not be set,
    *     {@code OUTCOME_UNKNOWN} if it may be
    */
-  void retain(
-      LedgerName ledger, Retention retention, Duration timeout, Consumer<Result<Retention>> done);
+  default void retain(
+      LedgerName ledger, Retention retention, Duration timeout, Consumer<Result<Retention>> done) {
+    trim(ledger, 0, retention, timeout, done);
+  }
 
   /**
    * Removes old items, and sets the retention. One call removes a bounded number of items; repeat
@@ -167,11 +169,6 @@ public interface Ledgers {
     /** Copies the items. */
     public Page {
       items = List.copyOf(items);
-    }
-
-    /** Creates a page of a ledger that has never been recovered or restored. */
-    public Page(long first, long last, List<Item> items) {
-      this(first, last, items, LedgerEpochs.NONE);
     }
   }
 }

@@ -4,6 +4,7 @@ import io.kringle.Names;
 import io.kringle.Retention;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.UpdateAttempt.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -54,11 +55,7 @@ public interface Records {
    * Writes a record like {@link #write}, as one attempt of an update. Nodes whose attempts conflict
    * take turns, so the leader may delay the write or its outcome by a fraction of a second.
    */
-  void update(
-      Write write,
-      UpdateAttempt attempt,
-      Duration timeout,
-      Consumer<Result<UpdateAttempt.Outcome>> done);
+  void update(Write write, UpdateAttempt attempt, Duration timeout, Consumer<Result<Outcome>> done);
 
   /**
    * Reads several records. Each read is linearizable, but together they are no snapshot. Each

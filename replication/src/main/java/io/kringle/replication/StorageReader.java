@@ -9,6 +9,7 @@ import io.kringle.ring.Id;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Reads the logs, the records and the key index of an {@link ArcStorage}. */
 public interface StorageReader {
@@ -27,6 +28,15 @@ public interface StorageReader {
    * @param maxBytes limits the size of ids, keys and records; the first record may exceed it
    */
   List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes);
+
+  /** Returns all such records, and {@linkplain #scan scans} each chunk only when it is needed. */
+  default Stream<StoredRecord> scanAll(Arc arc, Optional<RecordKey> after, int chunkBytes) {
+    return Stream.iterate(
+            scan(arc, after, chunkBytes),
+            chunk -> !chunk.isEmpty(),
+            chunk -> scan(arc, Optional.of(StoredRecord.lastKey(chunk)), chunkBytes))
+        .flatMap(List::stream);
+  }
 
   /**
    * Visits the keys in the key index that have a prefix, in {@link KeyScan#ORDER}.

@@ -21,12 +21,7 @@ public sealed interface WatchEvent {
       boolean isPresent,
       Optional<Bytes> value,
       Optional<String> contentType)
-      implements WatchEvent {
-    /** Creates an event without a content type. */
-    public Changed(String key, long version, boolean isPresent, Optional<Bytes> value) {
-      this(key, version, isPresent, value, Optional.empty());
-    }
-  }
+      implements WatchEvent {}
 
   /**
    * Signals that deletions may have been missed. Earlier events for keys on this arc are void, and

@@ -57,34 +57,23 @@ public record Write(
     this(key, condition, value, Optional.empty());
   }
 
-  /** Returns a write that adds to a counter. */
-  public static Write increment(String key, long delta) {
-    return increment(key, delta, Optional.empty());
-  }
-
   /** Returns a write that adds to a counter. The time to live applies if the key has no value. */
   public static Write increment(String key, long delta, Optional<Duration> timeToLive) {
-    Optional<Edit> edit = Optional.of(new Edit.Increment(delta));
-    return new Write(
-        key, WriteCondition.NONE, Optional.empty(), timeToLive, Optional.empty(), edit, 0);
+    return of(key, WriteCondition.NONE, timeToLive, new Edit.Increment(delta));
   }
 
   /** Returns an unconditional write that consists of an edit. */
   public static Write of(String key, Edit edit) {
-    return new Write(
-        key,
-        WriteCondition.NONE,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.of(edit),
-        0);
+    return of(key, WriteCondition.NONE, Optional.empty(), edit);
+  }
+
+  private static Write of(String key, WriteCondition condition, Optional<Duration> ttl, Edit edit) {
+    return new Write(key, condition, Optional.empty(), ttl, Optional.empty(), Optional.of(edit), 0);
   }
 
   /** Returns a write that sets the expiry of the current value, or removes it. */
   public static Write expiry(String key, WriteCondition condition, Optional<Duration> timeToLive) {
-    Optional<Edit> edit = Optional.of(new Edit.ExpiryOnly());
-    return new Write(key, condition, Optional.empty(), timeToLive, Optional.empty(), edit, 0);
+    return of(key, condition, timeToLive, new Edit.ExpiryOnly());
   }
 
   /** Returns this write with a fencing token; 0 for none. */
@@ -97,6 +86,11 @@ public record Write(
   /** Returns this write with another condition and edit. */
   public Write with(WriteCondition newCondition, Optional<Edit> newEdit) {
     return new Write(key, newCondition, value, timeToLive, contentType, newEdit, token);
+  }
+
+  /** Returns this write with another value. */
+  public Write withValue(Bytes other) {
+    return new Write(key, condition, Optional.of(other), timeToLive, contentType, edit, token);
   }
 
   /** Returns the other keys that the write names, if it is a prepare. */

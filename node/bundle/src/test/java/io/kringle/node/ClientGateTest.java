@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.access.Grant;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.replication.Edit;
@@ -113,7 +114,8 @@ class ClientGateTest {
   }
 
   private static Message inCollection(Message request) {
-    return new CollectionRequest(Id.ZERO, encoded(request), false, Optional.empty());
+    return new CollectionRequest(
+        Id.ZERO, encoded(request), false, Optional.empty(), FairShare.ANONYMOUS);
   }
 
   private void assertRefused(Message message, String reason) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.replication.records.RecordMessage;
@@ -62,7 +63,8 @@ final class ClientRequirementsTest {
   }
 
   private static Bytes inCollection(Bytes request) {
-    return encoded(new CollectionRequest(Id.ZERO, request, false, Optional.empty()));
+    return encoded(
+        new CollectionRequest(Id.ZERO, request, false, Optional.empty(), FairShare.ANONYMOUS));
   }
 
   private Refusal refusal(Grant grant, Message message) {

@@ -71,7 +71,10 @@ final class FakeWatches {
           watch.what.isPrefix() ? key.startsWith(watch.what.text()) : key.equals(watch.what.text());
       if (concerns) {
         Optional<Bytes> value = now.value().filter(each -> watch.what.withValues());
-        tell(watch, new WatchEvent.Changed(key, now.version(), now.value().isPresent(), value));
+        tell(
+            watch,
+            new WatchEvent.Changed(
+                key, now.version(), now.value().isPresent(), value, Optional.empty()));
       }
     }
   }

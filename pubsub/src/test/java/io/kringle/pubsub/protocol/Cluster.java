@@ -21,6 +21,7 @@ import io.kringle.pubsub.messages.TopicWireNumbers;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.protocol.ReplicationWireNumbers;
+import io.kringle.replication.service.ClientIdentities;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Codec;
@@ -236,7 +237,7 @@ public final class Cluster {
           };
       this.items = new FakeCollections(sized, codec, collections);
       collections.started(items);
-      this.services = new ServiceHost(sized, codec, ring, items);
+      this.services = new ServiceHost(sized, codec, ring, items, ClientIdentities.OPEN);
       this.memory = services.memory();
       this.topics =
           new Topics(

@@ -2,6 +2,7 @@ package io.kringle.replication.arcs;
 
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.MemberMessage;
+import io.kringle.replication.messages.MemberMessage.AwayReply;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.raft.MessageDispatcher;
@@ -62,9 +63,7 @@ public final class AbsenceNotices {
     Optional<Leadership> leading = group.leadership();
     if (leading.isPresent() && !node.absences.contains(node.self())) {
       boolean spared = leading.get().canSpare(member);
-      node.send(
-          member,
-          new MemberMessage.AwayReply(replica.arc, replica.generation(), replica.term(), spared));
+      node.send(member, new AwayReply(replica.arc, replica.generation(), replica.term(), spared));
     }
   }
 

@@ -128,23 +128,20 @@ final class ConfigurationLookup {
     if (over) {
       return;
     }
-    if (!result.isOk()) {
+    if (!(result instanceof Result.Ok<Message> ok)) {
       silent.add(target);
-    }
-    Optional<Message> answer =
-        result instanceof Result.Ok<Message> ok ? Optional.of(ok.value()) : Optional.empty();
-    if (answer.isPresent() && answer.get() instanceof ClientMessage.NotLeader elsewhere) {
+    } else if (ok.value() instanceof ClientMessage.NotLeader elsewhere) {
       elsewhere.leader().ifPresent(leader -> leaders.put(target, leader));
+    } else {
+      ConfigurationReport.of(ok.value())
+          .filter(each -> each.by().id().equals(target) || authorities.contains(target))
+          .filter(checks::isAbout)
+          .ifPresent(
+              each -> {
+                reports.put(target, each);
+                each.members().forEach(member -> query(member.id()));
+              });
     }
-    answer
-        .flatMap(ConfigurationReport::of)
-        .filter(each -> each.by().id().equals(target) || authorities.contains(target))
-        .filter(checks::isAbout)
-        .ifPresent(
-            each -> {
-              reports.put(target, each);
-              each.members().forEach(member -> query(member.id()));
-            });
     conclude();
   }
 
@@ -173,12 +170,8 @@ final class ConfigurationLookup {
   /** Returns the newest configuration that a majority of its voters has reached or passed. */
   private Optional<ConfigurationReport> byMajority() {
     return reports.values().stream()
-        .filter(this::isBacked)
+        .filter(report -> report.electorates().stream().anyMatch(all -> isBacked(report, all)))
         .max(Comparator.comparingLong(ConfigurationReport::generation));
-  }
-
-  private boolean isBacked(ConfigurationReport report) {
-    return report.electorates().stream().anyMatch(voters -> isBacked(report, voters));
   }
 
   private boolean isBacked(ConfigurationReport report, List<Peer> voters) {

@@ -4,6 +4,7 @@ import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Id;
 import java.time.Duration;
 
 /**
@@ -114,14 +115,10 @@ final class MergeAttempt {
   }
 
   private void decide() {
-    leading(left)
-        .change(
-            new Entry.CommitMerge(
-                leftTerm,
-                right.replica.arc,
-                prepared,
-                rightTerm,
-                right.replica.range().to(),
-                Math.max(leftGeneration, right.replica.generation()) + 2));
+    long generation = Math.max(leftGeneration, right.replica.generation()) + 2;
+    Id to = right.replica.range().to();
+    Entry commit =
+        new Entry.CommitMerge(leftTerm, right.replica.arc, prepared, rightTerm, to, generation);
+    leading(left).change(commit);
   }
 }

@@ -7,7 +7,6 @@ import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.raft.Leadership;
-import io.kringle.replication.raft.MemberProgress;
 import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
@@ -127,11 +126,7 @@ public final class Merger implements RingListener {
   private boolean isReady(Leadership leadership, Peer voter) {
     return !node.isGone(voter)
         && !node.isDeparting(voter)
-        && leadership
-            .progress(voter)
-            .filter(MemberProgress::isMergeable)
-            .filter(MemberProgress::hasSpace)
-            .isPresent();
+        && leadership.progress(voter).filter(it -> it.isMergeable() && it.hasSpace()).isPresent();
   }
 
   private static boolean haveSameMembers(Configuration left, Configuration right) {

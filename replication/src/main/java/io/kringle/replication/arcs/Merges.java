@@ -3,7 +3,7 @@ package io.kringle.replication.arcs;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.ArcMeta;
-import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.Entry.CommitMerge;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RecoveryFence;
@@ -41,7 +41,7 @@ public final class Merges {
   }
 
   /** Carries out a merge that the replica of the left arc has applied. */
-  public void apply(PastMerge merge, Entry.CommitMerge entry) {
+  public void apply(PastMerge merge, CommitMerge entry) {
     Replica left = Objects.requireNonNull(groups.get(merge.left())).replica;
     boolean leads = left.isLeader();
     if (leads) {
@@ -56,7 +56,7 @@ public final class Merges {
   }
 
   /** Returns the replica of the right arc, if it is complete. */
-  private Optional<Replica> right(Entry.CommitMerge entry) {
+  private Optional<Replica> right(CommitMerge entry) {
     RaftGroup right = groups.get(entry.right());
     if (right != null && right.replica.isAlive()) {
       // The merge was proposed only after all members had this entry.
@@ -72,8 +72,7 @@ public final class Merges {
     return ArcMeta.awaitingSnapshot(merge.whole(), merge.term());
   }
 
-  private static ArcMeta whole(
-      PastMerge merge, Entry.CommitMerge entry, Replica left, Replica right) {
+  private static ArcMeta whole(PastMerge merge, CommitMerge entry, Replica left, Replica right) {
     long index = Math.max(merge.index(), entry.prepared());
     long term = Math.max(merge.term(), entry.preparedTerm());
     return ArcMeta.startingAt(

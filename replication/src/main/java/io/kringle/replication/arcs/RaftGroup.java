@@ -104,8 +104,7 @@ public final class RaftGroup implements RoleTransitions {
     absenceNotices.listen(inbox);
     inbox.on(LogMessage.AppendReply.class, this::onReply);
     inbox.on(SnapshotMessage.SnapshotStatus.class, this::onReply);
-    inbox.on(
-        AuditReport.class, (from, audited) -> audited(from, audited.round(), audited.digests()));
+    inbox.on(AuditReport.class, this::audited);
     inbox.on(StaleCheck.class, (from, check) -> replica.notifyRemoved(from, check.generation()));
     inbox.on(MemberMessage.Removed.class, (from, removed) -> removed(removed));
     inbox.on(
@@ -147,8 +146,8 @@ public final class RaftGroup implements RoleTransitions {
     }
   }
 
-  private void audited(Peer from, long round, List<Long> digests) {
-    leader().ifPresent(leader -> leader.auditor().onDigests(from, round, digests));
+  private void audited(Peer from, AuditReport report) {
+    leader().ifPresent(leader -> leader.audited(from, report));
   }
 
   private void removed(MemberMessage.Removed removed) {

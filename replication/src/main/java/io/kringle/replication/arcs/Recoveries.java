@@ -5,7 +5,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.io.Logs;
-import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ArcStorage.Batch;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.RecoveryMessage;
@@ -60,10 +60,8 @@ public final class Recoveries {
           Result.failed(
               Failure.Kind.INVALID, "this node has no replica of arc %016x".formatted(arc)));
     } else if (inFlight.isPresent()) {
-      done.accept(
-          Result.failed(
-              Failure.Kind.OVERLOADED,
-              "this node is already recovering an arc (key range); retry later"));
+      String reason = "this node is already recovering an arc (key range); retry later";
+      done.accept(Result.failed(Failure.Kind.OVERLOADED, reason));
     } else {
       Survey survey =
           new Survey(node.world.random().nextLong(), group, consent, done, new TreeMap<>());
@@ -85,15 +83,11 @@ public final class Recoveries {
       return;
     }
     Arc range = replica.range();
+    long number = survey.number();
     node.sendToOthers(
         silent,
         new RecoveryMessage.Survey(
-            replica.arc,
-            replica.generation(),
-            replica.term(),
-            survey.number(),
-            range.from(),
-            range.to()));
+            replica.arc, replica.generation(), replica.term(), number, range.from(), range.to()));
     node.world.after(RETRY_INTERVAL, () -> send(survey, time + 1));
   }
 
@@ -165,7 +159,7 @@ public final class Recoveries {
     }
     Configuration alone =
         replica.configuration().recovered(replica.arc, node.self(), node.world.random());
-    ArcStorage.Batch batch = node.storage.batch();
+    Batch batch = node.storage.batch();
     if (!found.complete()) {
       group.subjects.menders.forEach(mender -> mender.accept(replica, batch));
     }
@@ -183,8 +177,7 @@ public final class Recoveries {
   }
 
   /** Replaces a replica with a new one of the same arc, and keeps the records. */
-  private void replace(
-      RaftGroup group, ArcMeta meta, ArcStorage.Batch batch, Consumer<Result<Void>> done) {
+  private void replace(RaftGroup group, ArcMeta meta, Batch batch, Consumer<Result<Void>> done) {
     long arc = group.replica.arc;
     group.retire();
     node.dataReplaced(meta.configuration().arc());

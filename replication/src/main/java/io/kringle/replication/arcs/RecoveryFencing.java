@@ -49,13 +49,10 @@ public final class RecoveryFencing {
     if (theirs < ours) {
       announce(group, from);
     } else {
+      Optional<Id> first = Optional.of(replica.range().from());
       node.send(
           from,
-          new MemberMessage.StaleCheck(
-              replica.arc,
-              replica.generation(),
-              replica.term(),
-              Optional.of(replica.range().from())));
+          new MemberMessage.StaleCheck(replica.arc, replica.generation(), replica.term(), first));
     }
     return false;
   }
@@ -107,14 +104,10 @@ public final class RecoveryFencing {
       Long last = announcedAt.get(group.replica.arc);
       if (fence.isPresent() && (last == null || now - last >= ANNOUNCE_INTERVAL)) {
         announcedAt.put(group.replica.arc, now);
-        fence.get().former().forEach(each -> announceToFormer(group, each));
+        fence.get().former().stream()
+            .filter(former -> !node.isSelf(former) && !node.isGone(former))
+            .forEach(former -> announce(group, former));
       }
-    }
-  }
-
-  private void announceToFormer(RaftGroup group, Peer former) {
-    if (!node.isSelf(former) && !node.isGone(former)) {
-      announce(group, former);
     }
   }
 

@@ -2,8 +2,7 @@ package io.kringle.replication.arcs;
 
 import io.kringle.replication.Recovery;
 import io.kringle.replication.UnavailableArc;
-import io.kringle.replication.context.ReplicationContext;
-import io.kringle.replication.messages.RecoveryMessage;
+import io.kringle.replication.messages.RecoveryMessage.ReplicaInfo;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Id;
@@ -18,28 +17,17 @@ import java.util.TreeMap;
  * Decides from other nodes' reports whether a key range (arc) that has lost most of its replicas
  * may be forced back into service. It lists each reason against doing so.
  */
-public final class RecoverySurvey {
-  private final RaftGroup group;
-  private final ReplicationContext node;
-  private final Configuration now;
-  private final List<Response> answers;
+public record RecoverySurvey(RaftGroup group, List<Response> answers) {
 
   /** The replicas that one node has reported. */
-  public record Response(Peer from, List<RecoveryMessage.ReplicaInfo> replicas) {
-    Optional<RecoveryMessage.ReplicaInfo> of(long arc) {
+  public record Response(Peer from, List<ReplicaInfo> replicas) {
+    Optional<ReplicaInfo> of(long arc) {
       return replicas.stream().filter(each -> each.arc() == arc).findFirst();
     }
   }
 
-  public RecoverySurvey(RaftGroup group, List<Response> answers) {
-    this.group = group;
-    this.node = group.replica.node;
-    this.now = group.replica.configuration();
-    this.answers = answers;
-  }
-
-  static RecoveryMessage.ReplicaInfo replicaInfo(RaftGroup group) {
-    return new RecoveryMessage.ReplicaInfo(
+  static ReplicaInfo replicaInfo(RaftGroup group) {
+    return new ReplicaInfo(
         group.replica.arc,
         group.replica.generation(),
         group.replica.term(),
@@ -59,7 +47,8 @@ public final class RecoverySurvey {
   }
 
   public Recovery result() {
-    RecoveryMessage.ReplicaInfo own = replicaInfo(group);
+    Configuration now = group.replica.configuration();
+    ReplicaInfo own = replicaInfo(group);
     return new Recovery(
         ArcHealthCheck.status(group),
         own.lastIndex(),
@@ -71,8 +60,8 @@ public final class RecoverySurvey {
   }
 
   /** Returns the surveyed state of a member's replica, including the local one. */
-  private Optional<RecoveryMessage.ReplicaInfo> held(Peer member) {
-    return node.isSelf(member)
+  private Optional<ReplicaInfo> held(Peer member) {
+    return group.replica.node.isSelf(member)
         ? Optional.of(replicaInfo(group))
         : answer(member).flatMap(answer -> answer.of(group.replica.arc));
   }
@@ -82,7 +71,7 @@ public final class RecoverySurvey {
   }
 
   private String state(Peer member) {
-    Optional<RecoveryMessage.ReplicaInfo> held = held(member);
+    Optional<ReplicaInfo> held = held(member);
     if (held.isPresent()) {
       return (group.availability.isBarred(member) ? UnavailableArc.BARRED + "; " : "")
           + describe(held.get());
@@ -91,10 +80,12 @@ public final class RecoverySurvey {
       return "is alive, but has no replica of this arc";
     }
     boolean returned = answers.stream().anyMatch(each -> each.from().id().equals(member.id()));
-    return returned || node.hasLostDisk(member) ? "has lost its disk" : "does not respond";
+    return returned || group.replica.node.hasLostDisk(member)
+        ? "has lost its disk"
+        : "does not respond";
   }
 
-  private static String describe(RecoveryMessage.ReplicaInfo held) {
+  private static String describe(ReplicaInfo held) {
     String log =
         "its Raft log ends with entry %d of term %d".formatted(held.lastIndex(), held.lastTerm());
     if (held.broken()) {
@@ -105,7 +96,7 @@ public final class RecoverySurvey {
 
   // Obstacles.
 
-  private List<String> obstacles(RecoveryMessage.ReplicaInfo own) {
+  private List<String> obstacles(ReplicaInfo own) {
     List<String> obstacles = new ArrayList<>();
     if (own.broken()) {
       obstacles.add("the disk of this node has failed");
@@ -123,7 +114,7 @@ public final class RecoverySurvey {
     for (Response answer : answers) {
       boolean isAhead =
           answer.of(group.replica.arc).filter(held -> isFarther(held, own)).isPresent();
-      if (isAhead && now.includes(answer.from())) {
+      if (isAhead && group.replica.configuration().includes(answer.from())) {
         obstacles.add(
             "the replica of %s is more up to date; recover the arc on that node"
                 .formatted(answer.from()));
@@ -133,7 +124,7 @@ public final class RecoverySurvey {
   }
 
   /** Reports a newer configuration that this replica has missed. */
-  private static Optional<String> newer(Response answer, RecoveryMessage.ReplicaInfo own) {
+  private static Optional<String> newer(Response answer, ReplicaInfo own) {
     return answer.replicas().stream()
         .filter(held -> held.generation() > own.generation())
         .findFirst()
@@ -145,13 +136,14 @@ public final class RecoverySurvey {
 
   /** A majority with one complete replica can hold a normal election, as long as terms are left. */
   private Optional<String> majority() {
+    Configuration now = group.replica.configuration();
     List<Peer> there = new ArrayList<>();
     boolean anyComplete = false;
     for (Peer voter : now.voters()) {
-      Optional<RecoveryMessage.ReplicaInfo> held =
+      Optional<ReplicaInfo> held =
           held(voter).filter(each -> !each.broken() && !group.availability.isBarred(voter));
       held.ifPresent(each -> there.add(voter));
-      anyComplete |= held.filter(RecoveryMessage.ReplicaInfo::complete).isPresent();
+      anyComplete |= held.filter(ReplicaInfo::complete).isPresent();
     }
     return there.size() >= now.majority()
             && anyComplete
@@ -162,8 +154,7 @@ public final class RecoverySurvey {
         : Optional.empty();
   }
 
-  private static boolean isFarther(
-      RecoveryMessage.ReplicaInfo held, RecoveryMessage.ReplicaInfo own) {
+  private static boolean isFarther(ReplicaInfo held, ReplicaInfo own) {
     if (held.broken() || !held.complete()) {
       return false;
     }

@@ -28,28 +28,13 @@ import java.util.Optional;
  * replica overlaps the arc. An overlapping replica has either missed a split, or was removed from
  * its group. It is checked, and the leader repeats its offer.
  */
-public final class ReplicaCreation {
-  private final ReplicationContext node;
-  private final Map<Long, RaftGroup> groups;
-  private final SenderVerification verification;
-  private final RaftGroup.Adoption adoption;
-  private final StaleReplicaCheck staleReplicas;
-  private final Decommission decommission;
-
-  public ReplicaCreation(
-      ReplicationContext node,
-      Map<Long, RaftGroup> groups,
-      SenderVerification verification,
-      RaftGroup.Adoption adoption,
-      StaleReplicaCheck staleReplicas,
-      Decommission decommission) {
-    this.node = node;
-    this.groups = groups;
-    this.verification = verification;
-    this.adoption = adoption;
-    this.staleReplicas = staleReplicas;
-    this.decommission = decommission;
-  }
+public record ReplicaCreation(
+    ReplicationContext node,
+    Map<Long, RaftGroup> groups,
+    SenderVerification verification,
+    RaftGroup.Adoption adoption,
+    StaleReplicaCheck staleReplicas,
+    Decommission decommission) {
 
   public void received(Peer from, ReplicationMessage message) {
     Optional<RemovedReplica> removed =
@@ -112,14 +97,11 @@ public final class ReplicaCreation {
             || message instanceof ElectionMessage.VoteReply
             || message instanceof SnapshotMessage.SnapshotStatus;
     if (!isAnswer) {
+      long arc = message.arc();
       node.send(
           from,
           new MemberMessage.Removed(
-              message.arc(),
-              removed.generation(),
-              removed.term(),
-              removed.splits(),
-              removed.merge()));
+              arc, removed.generation(), removed.term(), removed.splits(), removed.merge()));
     }
   }
 

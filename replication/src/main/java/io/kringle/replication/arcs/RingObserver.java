@@ -9,16 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /** Tells this node's Raft groups when nodes join or leave the ring, or fail. */
-public final class RingObserver implements RingListener {
-  private final ReplicationContext node;
-  private final RaftGroups groups;
-  private final RecoveryFencing fencing;
-
-  public RingObserver(ReplicationContext node, RaftGroups groups, RecoveryFencing fencing) {
-    this.node = node;
-    this.groups = groups;
-    this.fencing = fencing;
-  }
+public record RingObserver(ReplicationContext node, RaftGroups groups, RecoveryFencing fencing)
+    implements RingListener {
 
   @Override
   public void joined() {

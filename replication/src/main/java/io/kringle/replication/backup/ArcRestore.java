@@ -136,16 +136,10 @@ public final class ArcRestore {
     if (!current.advance()) {
       return Optional.of(new BackupMessage.StepTaken(replica.range(), false, true));
     }
-    return current
-        .broken()
-        .flatMap(
-            ledger ->
-                declined(
-                    Failure.Kind.INVALID,
-                    "the restored messages of ledger "
-                        + ledger
-                        + " are incomplete; repeat the restore, and if that fails too, the backup"
-                        + " is invalid: restore another one into a new ring"));
+    String reason =
+        "the restored messages of ledger %s are incomplete; repeat the restore, and if that fails"
+            + " too, the backup is invalid: restore another one into a new ring";
+    return current.broken().flatMap(id -> declined(Failure.Kind.INVALID, reason.formatted(id)));
   }
 
   private LedgerVerifier currentVerifier() {
@@ -262,14 +256,11 @@ public final class ArcRestore {
     if (!request.isMerge() && !hasMark(new RestoreMark(request.plan(), false))) {
       return declined(Failure.Kind.REFUSED, "the restore has not begun, or is already finished");
     }
-    return leader
-        .proposals
-        .refusal(Proposals.Demand.DATA, FairShare.ANONYMOUS, 1)
-        .flatMap(
-            reply ->
-                reply instanceof ClientMessage.OutOfSpace full
-                    ? declined(Failure.Kind.UNAVAILABLE, full.message())
-                    : Optional.of(reply));
+    Optional<ClientMessage.Reply> refusal =
+        leader.proposals.refusal(Proposals.Demand.DATA, FairShare.ANONYMOUS, 1);
+    return refusal.orElse(null) instanceof ClientMessage.OutOfSpace full
+        ? declined(Failure.Kind.UNAVAILABLE, full.message())
+        : refusal;
   }
 
   private static Optional<ClientMessage.Reply> declined(Failure.Kind kind, String reason) {

@@ -21,22 +21,20 @@ public final class BackupLeader implements LeaderDuty {
   final ArcRestore restore;
 
   private final ArcLeader leader;
-  private final Replica replica;
   private boolean wasRestoring;
 
   BackupLeader(ArcLeader leader, CollectionHandlers handlers) {
     this.leader = leader;
-    this.replica = leader.replica;
-    this.pause = new DecisionPause(replica.node.world, replica::range);
+    this.pause = new DecisionPause(leader.replica.node.world, leader.replica::range);
     this.restore = new ArcRestore(leader, handlers);
-    this.wasRestoring = replica.marks().isClosed();
+    this.wasRestoring = leader.replica.marks().isClosed();
     leader.duty(RecordLeader.class).pauseDecisionsWhile(pause::isActive);
   }
 
   /** Lets a backup read the replica at a moment when it has every acknowledged write. */
   void snapshot(
       Reads rows, Function<Replica, ClientMessage.Reply> read, Consumer<ClientMessage.Reply> done) {
-    ReadQueue.Read request = leader.unlessClosed(reply -> reply.accept(read.apply(replica)));
+    ReadQueue.Read request = leader.unlessClosed(reply -> reply.accept(read.apply(leader.replica)));
     leader.inAnyOrder(0, rows, () -> leader.readIndex(request, done), done);
   }
 
@@ -73,7 +71,7 @@ public final class BackupLeader implements LeaderDuty {
 
   @Override
   public void replied(List<DecodedRow> rows) {
-    if (wasRestoring != replica.marks().isClosed()) {
+    if (wasRestoring != leader.replica.marks().isClosed()) {
       wasRestoring = !wasRestoring;
       leader.reset();
     }

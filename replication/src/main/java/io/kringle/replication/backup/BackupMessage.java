@@ -97,6 +97,11 @@ public sealed interface BackupMessage extends ClientMessage {
       return end.map(last -> ArcWalk.firstPiece(new Arc(at, last), whole)).orElse(whole);
     }
 
+    /** Returns the request for the first page of a section. */
+    static ReadPage start(long backup, Id at, Optional<Id> end, boolean includesDisposable) {
+      return new ReadPage(backup, at, end, Optional.empty(), includesDisposable);
+    }
+
     /** Returns the request for another page of this section. */
     public ReadPage resumingAt(Optional<Bookmark> bookmark) {
       return new ReadPage(backup, at, end, bookmark, includesDisposable);

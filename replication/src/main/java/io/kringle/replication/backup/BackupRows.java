@@ -5,7 +5,8 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
 import io.kringle.common.Result;
-import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ArcStorage.RecordKey;
+import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.backup.BackupMessage.Content;
 import io.kringle.replication.backup.BackupMessage.Row;
@@ -43,8 +44,7 @@ public final class BackupRows {
    * Returns the rows for a stored value. Every collection starts with a clock, so that pages can be
    * restored singly.
    */
-  public static List<Row> of(
-      Optional<ArcStorage.RecordKey> previous, ArcStorage.StoredRecord stored, Stored value) {
+  public static List<Row> of(Optional<RecordKey> previous, StoredRecord stored, Stored value) {
     if (value instanceof StoredState state) {
       return List.of(
           new Row(stored.key(), state.detached(state.version(), state.time(), state.expires())));
@@ -55,8 +55,7 @@ public final class BackupRows {
         : List.of(row);
   }
 
-  private static boolean lacksClock(
-      Optional<ArcStorage.RecordKey> previous, ArcStorage.StoredRecord item) {
+  private static boolean lacksClock(Optional<RecordKey> previous, StoredRecord item) {
     String clock = StorageKeys.ofCollectionItem(item.id(), CollectionClock.KEY);
     return !item.key().equals(clock)
         && previous.filter(each -> each.key().startsWith(clock)).isEmpty();

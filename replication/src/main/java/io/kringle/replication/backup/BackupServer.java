@@ -4,9 +4,9 @@ import io.kringle.replication.Reads;
 import io.kringle.replication.backup.BackupMessage.SnapshotLost;
 import io.kringle.replication.backup.BackupMessage.TakeStep;
 import io.kringle.replication.backup.BackupMessage.WriteRows;
+import io.kringle.replication.backup.CutMessage.Pause;
 import io.kringle.replication.backup.CutMessage.ReadDecision;
 import io.kringle.replication.backup.CutMessage.TakeSnapshot;
-import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.requests.OperationServer;
@@ -16,14 +16,12 @@ import java.util.function.Consumer;
 
 /** Registers backup and restore with this node's Raft groups, and receives their requests. */
 public final class BackupServer {
-  private final ReplicationContext node;
   private final OperationServer server;
   private final BackupSnapshots snapshots;
 
   public BackupServer(OperationServer server) {
-    this.node = server.node;
     this.server = server;
-    this.snapshots = new BackupSnapshots(node, server.groups);
+    this.snapshots = new BackupSnapshots(server.node, server.groups);
   }
 
   /** Registers the leader and the requests, after those of all other subjects. */
@@ -34,20 +32,12 @@ public final class BackupServer {
     server.onLeader(WriteRows.class, WriteRows::at, BackupLeader.class, BackupLeader::restoreRows);
     server.on(BackupMessage.ReadPage.class, this::readPage);
     server.onLeader(
-        CutMessage.Pause.class,
-        pause -> pause.range().from(),
-        BackupLeader.class,
-        BackupLeader::pause);
+        Pause.class, pause -> pause.range().from(), BackupLeader.class, BackupLeader::pause);
     server.onLeader(
         TakeSnapshot.class, take -> take.range().from(), BackupLeader.class, this::takeSnapshot);
     server.on(ReadDecision.class, this::readDecision);
-    server.on(
-        CutMessage.Renew.class,
-        (request, reply) -> {
-          snapshots.renew(request);
-          reply.accept(new CutMessage.Renewed());
-        });
-    server.on(BackupMessage.CreateEmpty.class, new EmptyArcs(node, server.groups)::create);
+    server.on(CutMessage.Renew.class, (request, reply) -> reply.accept(snapshots.renew(request)));
+    server.on(BackupMessage.CreateEmpty.class, new EmptyArcs(server.node, server.groups)::create);
   }
 
   /** A former leader still serves the snapshots that it has taken. */
@@ -58,7 +48,7 @@ public final class BackupServer {
           .leading(request.at(), BackupLeader.class, reply)
           .ifPresent(
               here -> here.snapshot(rows, replica -> snapshots.start(replica, request), reply));
-    } else if (!node.waiting.inAnyOrder(0, rows, () -> reply.accept(nextPage(request)))) {
+    } else if (!server.node.waiting.inAnyOrder(0, rows, () -> reply.accept(nextPage(request)))) {
       reply.accept(new ClientMessage.Busy());
     }
   }
@@ -73,7 +63,7 @@ public final class BackupServer {
 
   private void readDecision(ReadDecision request, Consumer<Reply> reply) {
     Reads row = Reads.record(Id.ofKey(request.primary()), request.primary());
-    if (!node.waiting.inAnyOrder(0, row, () -> reply.accept(snapshots.decision(request)))) {
+    if (!server.node.waiting.inAnyOrder(0, row, () -> reply.accept(snapshots.decision(request)))) {
       reply.accept(new ClientMessage.Busy());
     }
   }

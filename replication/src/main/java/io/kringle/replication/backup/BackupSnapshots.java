@@ -186,9 +186,10 @@ public final class BackupSnapshots {
         >= MAX_OPEN;
   }
 
-  void renew(CutMessage.Renew request) {
+  ClientMessage.Reply renew(CutMessage.Renew request) {
     of(request.backup())
         .forEach(each -> each.closeAfter(request.isFinished() ? LINGER : IDLE_TIMEOUT));
+    return new CutMessage.Renewed();
   }
 
   /** Reads the decision of a transaction as of a snapshot. */
@@ -204,13 +205,8 @@ public final class BackupSnapshots {
       if (row.key().equals(request.primary())) {
         return RecordChecksum.open(node.codec, row.record())
             .flatMap(LargeRecord::stateOf)
-            .<ClientMessage.Reply>map(
-                state ->
-                    new CutMessage.Decision(
-                        state
-                            .intentOf(request.transaction())
-                            .filter(Intent::isCommitted)
-                            .isPresent()))
+            .map(state -> state.intentOf(request.transaction()).filter(Intent::isCommitted))
+            .<ClientMessage.Reply>map(commit -> new CutMessage.Decision(commit.isPresent()))
             .orElseGet(BackupMessage.SnapshotLost::new);
       }
     }

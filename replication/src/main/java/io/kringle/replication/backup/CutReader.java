@@ -3,7 +3,7 @@ package io.kringle.replication.backup;
 import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.Edit;
+import io.kringle.replication.Edit.Settle;
 import io.kringle.replication.backup.BackupMessage.Bookmark;
 import io.kringle.replication.backup.BackupMessage.Content;
 import io.kringle.replication.backup.BackupMessage.PageReply;
@@ -11,7 +11,6 @@ import io.kringle.replication.backup.BackupMessage.ReadPage;
 import io.kringle.replication.backup.BackupMessage.Row;
 import io.kringle.replication.backup.CutMessage.Cursor;
 import io.kringle.replication.backup.CutMessage.Held;
-import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.StoredState;
@@ -20,7 +19,7 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.routing.AskOptions;
-import io.kringle.spi.BackupService;
+import io.kringle.spi.BackupService.Page;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -39,14 +38,12 @@ final class CutReader {
   private static final long RENEWAL_MILLIS = Duration.ofSeconds(10).toMillis();
 
   private final OperationClient client;
-  private final ReplicationContext node;
   private final List<Arc> skipped;
-  private final Consumer<Result<BackupService.Page>> done;
+  private final Consumer<Result<Page>> done;
   private boolean hasTakenCut;
 
-  CutReader(OperationClient client, List<Arc> skipped, Consumer<Result<BackupService.Page>> done) {
+  CutReader(OperationClient client, List<Arc> skipped, Consumer<Result<Page>> done) {
     this.client = client;
-    this.node = client.node;
     this.skipped = skipped;
     this.done = done;
   }
@@ -59,7 +56,7 @@ final class CutReader {
   }
 
   void read(Cursor given) {
-    long now = BackupClock.now(node.world);
+    long now = BackupClock.now(client.node.world);
     // Another node's clock may be ahead.
     boolean isDue = now - given.renewedAt() >= RENEWAL_MILLIS || now < given.renewedAt();
     Cursor cursor = isDue ? given.at(given.position(), given.after(), now) : given;
@@ -74,12 +71,8 @@ final class CutReader {
     Arc range = cursor.range(cursor.position());
     Bookmark after = new Bookmark(held.get().snapshot(), cursor.after().orElse(""));
     ReadPage request =
-        new ReadPage(
-            cursor.backup(),
-            range.from(),
-            Optional.empty(),
-            Optional.of(after),
-            cursor.includesDisposable());
+        ReadPage.start(cursor.backup(), range.from(), Optional.empty(), cursor.includesDisposable())
+            .resumingAt(Optional.of(after));
     ask(
         held.get(),
         request,
@@ -94,20 +87,13 @@ final class CutReader {
 
   private void decide(Cursor cursor, PageReply reply) {
     Content content = reply.content();
+    Optional<String> nextKey = reply.next().map(Bookmark::key);
+    Consumer<List<Row>> finish =
+        rows -> done.accept(Result.ok(page(cursor, Optional.of(content.with(rows)), nextKey)));
     Callbacks.<Row, Result<Optional<Row>>>gather(
         content.rows(),
         (row, decided) -> decide(cursor, row, content.time(), decided),
-        results ->
-            proceed(
-                cursor,
-                Result.all(results).map(CutReader::ifAllPresent),
-                rows ->
-                    done.accept(
-                        Result.ok(
-                            page(
-                                cursor,
-                                Optional.of(content.with(rows)),
-                                reply.next().map(Bookmark::key))))));
+        results -> proceed(cursor, Result.all(results).map(CutReader::ifAllPresent), finish));
   }
 
   private static Optional<List<Row>> ifAllPresent(List<Optional<Row>> rows) {
@@ -123,15 +109,11 @@ final class CutReader {
     }
     Intent intent = state.intent().get();
     Function<Boolean, Row> outcome =
-        isCommitted ->
-            new Row(
-                row.key(),
-                state.settled(
-                    row.key(),
-                    new Edit.Settle(
-                        intent.transaction(),
-                        isCommitted ? Edit.Settle.Step.APPLY : Edit.Settle.Step.ABORT),
-                    time));
+        isCommitted -> {
+          Settle.Step step = isCommitted ? Settle.Step.APPLY : Settle.Step.ABORT;
+          Settle settle = new Settle(intent.transaction(), step);
+          return new Row(row.key(), state.settled(row.key(), settle, time));
+        };
     Optional<Held> primary = snapshotOf(cursor, Id.ofKey(intent.primary()));
     if (primary.isEmpty() || intent.primary().equals(row.key())) {
       decided.accept(Result.ok(Optional.of(outcome.apply(intent.isCommitted()))));
@@ -160,21 +142,18 @@ final class CutReader {
    */
   private <R> void ask(
       Held held, ClientMessage request, Class<R> type, Consumer<Result<Optional<R>>> answered) {
-    node.routing.ask(
-        held.holder(),
-        request,
-        ASK,
-        result -> {
-          Message reply = result.fold(message -> message, failure -> new ClientMessage.Busy());
-          answered.accept(
-              reply instanceof ClientMessage.Busy
-                  ? Result.failed(
-                      Failure.Kind.UNAVAILABLE,
-                      "node "
-                          + held.holder().brief()
-                          + ", which holds a snapshot of the backup, does not respond")
-                  : Result.ok(Optional.of(reply).filter(type::isInstance).map(type::cast)));
-        });
+    String silent =
+        "node "
+            + held.holder().brief()
+            + ", which holds a snapshot of the backup, does not respond";
+    Consumer<Result<Message>> onReply =
+        result ->
+            answered.accept(
+                result instanceof Result.Ok<Message> ok
+                        && !(ok.value() instanceof ClientMessage.Busy)
+                    ? Result.ok(Optional.of(ok.value()).filter(type::isInstance).map(type::cast))
+                    : Result.failed(Failure.Kind.UNAVAILABLE, silent));
+    client.node.routing.ask(held.holder(), request, ASK, onReply);
   }
 
   private <T> void proceed(Cursor cursor, Result<Optional<T>> result, Consumer<T> next) {
@@ -193,14 +172,13 @@ final class CutReader {
 
   private void renew(Cursor cursor, boolean isFinished) {
     CutTaker.renew(
-        node,
+        client.node,
         new CutMessage.Renew(cursor.backup(), isFinished),
         cursor.sections().stream().flatMap(section -> section.held().stream()));
   }
 
   /** Returns a page of the cursor's section, which is missing if there is no content. */
-  private BackupService.Page page(
-      Cursor cursor, Optional<Content> content, Optional<String> nextKey) {
+  private Page page(Cursor cursor, Optional<Content> content, Optional<String> nextKey) {
     int position = cursor.position() + (nextKey.isEmpty() ? 1 : 0);
     Optional<Cursor> next =
         position < cursor.sections().size()
@@ -210,14 +188,14 @@ final class CutReader {
       renew(cursor, true);
     }
     Arc range = cursor.range(cursor.position());
-    return new BackupService.Page(
+    return new Page(
         range.from().toString(),
         range.to().toString(),
         cursor.after().isEmpty(),
         nextKey.isEmpty(),
         content.isEmpty(),
-        content.map(node.codec::encode).orElse(new byte[0]),
-        next.map(each -> Base64.getUrlEncoder().encodeToString(node.codec.encode(each))),
+        content.map(client.node.codec::encode).orElse(new byte[0]),
+        next.map(each -> Base64.getUrlEncoder().encodeToString(client.node.codec.encode(each))),
         Optional.of(Long.toHexString(cursor.backup())));
   }
 }

@@ -5,6 +5,9 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.backup.CutMessage.Cursor;
 import io.kringle.replication.backup.CutMessage.Held;
+import io.kringle.replication.backup.CutMessage.Pause;
+import io.kringle.replication.backup.CutMessage.Paused;
+import io.kringle.replication.backup.CutMessage.TakeSnapshot;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.requests.ArcWalk;
@@ -19,6 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -106,26 +110,20 @@ final class CutTaker {
     long backup = node.world.random().nextLong();
     List<Arc> ranges =
         pieces.stream().filter(piece -> !piece.value().isSkipped()).map(Piece::range).toList();
-    Callbacks.<Arc, Result<CutMessage.TakeSnapshot>>gather(
+    Callbacks.<Arc, Result<TakeSnapshot>>gather(
         ranges,
-        (range, paused) ->
-            ask(
-                range,
-                new CutMessage.Pause(range),
-                CutMessage.Paused.class,
-                result ->
-                    paused.accept(
-                        result.map(
-                            reply ->
-                                new CutMessage.TakeSnapshot(
-                                    backup, range, reply.token(), includesDisposable)))),
+        (range, paused) -> {
+          Function<Paused, TakeSnapshot> next =
+              reply -> new TakeSnapshot(backup, range, reply.token(), includesDisposable);
+          ask(range, new Pause(range), Paused.class, result -> paused.accept(result.map(next)));
+        },
         requests -> snapshot(backup, pieces, requests));
   }
 
   /** Even after a failure, the snapshots are taken, because that ends the pauses. */
   private void snapshot(
-      long backup, List<Piece<Whole>> pieces, List<Result<CutMessage.TakeSnapshot>> requests) {
-    Callbacks.<Result<CutMessage.TakeSnapshot>, Result<Held>>gather(
+      long backup, List<Piece<Whole>> pieces, List<Result<TakeSnapshot>> requests) {
+    Callbacks.<Result<TakeSnapshot>, Result<Held>>gather(
         requests,
         (paused, taken) ->
             paused.proceed(taken, request -> ask(request.range(), request, Held.class, taken)),
@@ -133,8 +131,7 @@ final class CutTaker {
           Result<List<Held>> all = Result.all(results);
           if (!all.isOk()) {
             Stream<Held> useless =
-                results.stream()
-                    .flatMap(each -> each.<Stream<Held>>fold(Stream::of, none -> Stream.empty()));
+                results.stream().flatMap(each -> each.fold(Stream::of, none -> Stream.empty()));
             renew(node, new CutMessage.Renew(backup, true), useless);
           }
           if (all.isOk() || attempts == MAX_ATTEMPTS) {
@@ -159,13 +156,9 @@ final class CutTaker {
 
   /** Sends a renewal to each holder once. A lost one shows later, as a lost snapshot. */
   static void renew(ReplicationContext node, CutMessage.Renew request, Stream<Held> snapshots) {
-    snapshots
-        .map(Held::holder)
-        .distinct()
-        .forEach(
-            holder ->
-                node.routing.ask(
-                    holder, request, AskOptions.within(LOCATE_TIMEOUT), ignored -> {}));
+    for (Id holder : snapshots.map(Held::holder).distinct().toList()) {
+      node.routing.ask(holder, request, AskOptions.within(LOCATE_TIMEOUT), ignored -> {});
+    }
   }
 
   private <R extends ClientMessage.Reply> void ask(

@@ -2,7 +2,7 @@ package io.kringle.replication.backup;
 
 import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.ArcStorage.StoredRecord;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.arcs.leader.Overlay;
 import io.kringle.replication.messages.stored.StorageKeys;
@@ -65,8 +65,7 @@ final class DisposablePurge {
       }
     }
     removed.forEach(
-        (shard, keys) ->
-            ArcCollections.put(overlay, shard, new ItemCollections.Change(List.of(), keys)));
+        (shard, keys) -> ArcCollections.put(overlay, shard, new Change(List.of(), keys)));
     return false;
   }
 }

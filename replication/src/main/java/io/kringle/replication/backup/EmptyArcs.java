@@ -29,18 +29,10 @@ import org.slf4j.Logger;
  * starts a new lineage with this node as its only voter, and then splits and gains members like any
  * other.
  */
-public final class EmptyArcs {
+public record EmptyArcs(ReplicationContext node, RaftGroups groups) {
   private static final Logger LOG = Logs.get(EmptyArcs.class);
   private static final AskOptions ONCE =
       new AskOptions(Duration.ofSeconds(1), Duration.ofSeconds(1));
-
-  private final ReplicationContext node;
-  private final RaftGroups groups;
-
-  public EmptyArcs(ReplicationContext node, RaftGroups groups) {
-    this.node = node;
-    this.groups = groups;
-  }
 
   /**
    * Asks the neighbours first: one of them may have owned the id a moment ago, and created the arc.
@@ -70,10 +62,8 @@ public final class EmptyArcs {
         return;
       }
       if (node.replicas.isSettingAside(range) || node.isDeparting(node.self())) {
-        reply.accept(
-            new BackupMessage.Declined(
-                Failure.Kind.UNAVAILABLE,
-                "the owner of the range cannot take a replica now; retry later"));
+        String reason = "the owner of the range cannot take a replica now; retry later";
+        reply.accept(new BackupMessage.Declined(Failure.Kind.UNAVAILABLE, reason));
         return;
       }
       begin(request);

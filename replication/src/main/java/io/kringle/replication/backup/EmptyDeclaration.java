@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * of the lost arcs, so the new arc starts far beyond the epochs of all others. They remember its
  * epochs first, in case the range is lost again.
  */
-final class EmptyDeclaration {
+record EmptyDeclaration(OperationClient client, Arc range, Consumer<Result<Arc>> done) {
   /** A lost arc may have been recovered this much more often than any other. */
   private static final int SKIPPED_RECOVERIES = 16;
 
@@ -34,16 +34,6 @@ final class EmptyDeclaration {
   private static final int SKIPPED_VERSION_EPOCHS = 128;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-  private final OperationClient client;
-  private final Arc range;
-  private final Consumer<Result<Arc>> done;
-
-  EmptyDeclaration(OperationClient client, Arc range, Consumer<Result<Arc>> done) {
-    this.client = client;
-    this.range = range;
-    this.done = done;
-  }
 
   void begin(List<ArcStatus> others) {
     Epochs known = others.stream().map(ArcStatus::epochs).reduce(Epochs.NONE, Epochs::max);

@@ -2,7 +2,8 @@ package io.kringle.replication.backup;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.FairShare;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemCollections.Change;
+import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.Records;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.arcs.leader.ArcLeader;
@@ -25,21 +26,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** Turns the rows of a backup into changes of a key range (arc), at its Raft leader. */
-final class RestoredRows {
+record RestoredRows(ArcLeader leader, CollectionHandlers handlers) {
   /** An upper bound of a ledger's row without its items, and of one item without its payload. */
   private static final int ROW_BYTES = 256;
 
   private static final int ITEM_BYTES = 32;
-
-  private final ArcLeader leader;
-  private final Overlay overlay;
-  private final CollectionHandlers handlers;
-
-  RestoredRows(ArcLeader leader, CollectionHandlers handlers) {
-    this.leader = leader;
-    this.overlay = leader.overlay;
-    this.handlers = handlers;
-  }
 
   /** Reads the records that a request replaces. */
   void dryRun(StorageReader reader, BackupMessage.WriteRows request) {
@@ -55,6 +46,7 @@ final class RestoredRows {
    */
   boolean propose(Row row, BackupMessage.WriteRows request) {
     Id id = row.id();
+    Overlay overlay = leader.overlay;
     Stored value = converted(row, request, leader.replica.clock.now()).orElse(null);
     if (value instanceof StoredState restored) {
       ProposedRecord record = ProposedRecord.read(leader, id, row.key()).orElse(null);
@@ -69,33 +61,18 @@ final class RestoredRows {
       record.replace(record.state().replacedBy(index, restored, mergedFrom, overlay.marks()));
     } else if (value instanceof Stored.CollectionItem item) {
       String key = StorageKeys.keyOnCollection(row.key()).orElseThrow();
-      ArcCollections.put(
-          overlay,
-          id,
-          new ItemCollections.Change(
-              List.of(new ItemCollections.Item(key, item.value())), List.of()));
+      ArcCollections.put(overlay, id, new Change(List.of(new Item(key, item.value())), List.of()));
     } else if (value instanceof LedgerItems items) {
-      long index = reserve(items.bytes() + (long) ITEM_BYTES * items.ops().size());
+      long index = overlay.take(ROW_BYTES + items.bytes() + (long) ITEM_BYTES * items.ops().size());
       overlay.put(id, row.key(), items.at(index, items.time()), 0);
     } else if (value instanceof LedgerHead head) {
-      long index = reserve(leader.replica.node.codec.encode(head).length);
-      overlay.put(
-          id,
-          row.key(),
-          new LedgerHead(
-              index, head.first(), head.last(), head.total(), 0, head.retention(), head.epochs()),
-          0);
+      long index = overlay.take(ROW_BYTES + leader.replica.node.codec.encode(head).length);
+      overlay.put(id, row.key(), head.restoredAt(index), 0);
     } else {
       return true;
     }
     leader.proposals.charge(Proposals.Demand.DATA, FairShare.ANONYMOUS, 0, 0);
     return true;
-  }
-
-  private long reserve(long bytes) {
-    long index = overlay.reserve(ROW_BYTES + bytes);
-    overlay.count(ROW_BYTES + bytes);
-    return index;
   }
 
   /** Moves a row from the time of its old arc to the time {@code now} of this one. */
@@ -123,9 +100,7 @@ final class RestoredRows {
       return Optional.of(
           BackupRows.clock(row.id(), CollectionClock.offset(item.value()) + then - now).value());
     }
-    ItemCollections.Item original =
-        new ItemCollections.Item(
-            StorageKeys.keyOnCollection(row.key()).orElseThrow(), item.value());
+    Item original = new Item(StorageKeys.keyOnCollection(row.key()).orElseThrow(), item.value());
     return handlers
         .ask(row.id(), handler -> handler.restoredValue(original), Optional.of(item.value()))
         .map(value -> new Stored.CollectionItem(0, value));

@@ -11,7 +11,6 @@ import io.kringle.replication.backup.BackupMessage.PageReply;
 import io.kringle.replication.backup.BackupMessage.ReadPage;
 import io.kringle.replication.backup.BackupMessage.Row;
 import io.kringle.replication.backup.BackupMessage.WriteRows;
-import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.RestoreMark.Step;
 import io.kringle.replication.messages.stored.StoredState;
@@ -21,7 +20,7 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
-import io.kringle.spi.BackupService;
+import io.kringle.spi.BackupService.Page;
 import io.kringle.spi.RestorePlan;
 import java.time.Duration;
 import java.util.Base64;
@@ -29,37 +28,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
 
 /** Sends the requests of backups and restores to the Raft leaders. It keeps no state. */
-public final class RingBackups implements Backups {
+public record RingBackups(OperationClient client, SetAsideReplicas kept) implements Backups {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-  private final ReplicationContext node;
-  private final OperationClient client;
-  private final SetAsideReplicas setAside;
-
-  public RingBackups(OperationClient client, SetAsideReplicas setAside) {
-    this.node = client.node;
-    this.setAside = setAside;
-    this.client = client;
-  }
 
   @Override
   public void read(
       Optional<String> cursor,
       boolean includesDisposable,
       List<Arc> skipped,
-      Consumer<Result<BackupService.Page>> done) {
+      Consumer<Result<Page>> done) {
+    RandomGenerator random = client.node.world.random();
     Optional<Message> position =
         cursor.isPresent()
             ? parse(cursor.get())
             : Optional.of(
-                new ReadPage(
-                    node.world.random().nextLong(),
-                    Id.ZERO,
-                    Optional.empty(),
-                    Optional.empty(),
-                    includesDisposable));
+                ReadPage.start(random.nextLong(), Id.ZERO, Optional.empty(), includesDisposable));
     if (position.orElse(null) instanceof CutMessage.Cursor inCut) {
       new CutReader(client, skipped, done).read(inCut);
     } else if (position.orElse(null) instanceof ReadPage request) {
@@ -76,14 +63,13 @@ public final class RingBackups implements Backups {
 
   private Optional<Message> parse(String cursor) {
     try {
-      return Optional.of(node.codec.decode(Base64.getUrlDecoder().decode(cursor)));
+      return Optional.of(client.node.codec.decode(Base64.getUrlDecoder().decode(cursor)));
     } catch (IllegalArgumentException | MalformedMessageException malformed) {
       return Optional.empty();
     }
   }
 
-  private void fetch(
-      ReadPage request, List<Arc> skipped, Consumer<Result<BackupService.Page>> done) {
+  private void fetch(ReadPage request, List<Arc> skipped, Consumer<Result<Page>> done) {
     ask(
         request.at(),
         request,
@@ -103,48 +89,37 @@ public final class RingBackups implements Backups {
         });
   }
 
-  private BackupService.Page page(ReadPage request, PageReply reply) {
+  private Page page(ReadPage request, PageReply reply) {
     boolean isLast = reply.next().isEmpty();
-    return new BackupService.Page(
+    return new Page(
         reply.range().from().toString(),
         reply.range().to().toString(),
         request.after().isEmpty(),
         isLast,
         false,
-        node.codec.encode(reply.content()),
+        client.node.codec.encode(reply.content()),
         isLast
             ? cursorAfter(request, reply.range())
             : Optional.of(cursor(request.resumingAt(reply.next()))));
   }
 
-  private BackupService.Page missing(ReadPage request, Arc skipped) {
+  private Page missing(ReadPage request, Arc skipped) {
     Arc section = request.section(skipped);
-    return new BackupService.Page(
-        section.from().toString(),
-        section.to().toString(),
-        true,
-        true,
-        true,
-        new byte[0],
-        cursorAfter(request, section));
+    Optional<String> next = cursorAfter(request, section);
+    return new Page(
+        section.from().toString(), section.to().toString(), true, true, true, new byte[0], next);
   }
 
   private Optional<String> cursorAfter(ReadPage request, Arc section) {
     Id end = request.end().orElse(section.from());
-    return section.to().equals(end)
-        ? Optional.empty()
-        : Optional.of(
-            cursor(
-                new ReadPage(
-                    request.backup(),
-                    section.to(),
-                    Optional.of(end),
-                    Optional.empty(),
-                    request.includesDisposable())));
+    ReadPage next =
+        ReadPage.start(
+            request.backup(), section.to(), Optional.of(end), request.includesDisposable());
+    return section.to().equals(end) ? Optional.empty() : Optional.of(cursor(next));
   }
 
   private String cursor(ReadPage next) {
-    return Base64.getUrlEncoder().encodeToString(node.codec.encode(next));
+    return Base64.getUrlEncoder().encodeToString(client.node.codec.encode(next));
   }
 
   @Override
@@ -154,18 +129,17 @@ public final class RingBackups implements Backups {
 
   @Override
   public Map<Long, Arc> setAside() {
-    return setAside.ranges();
+    return kept.ranges();
   }
 
   @Override
-  public void readSetAside(
-      long number, Optional<String> cursor, Consumer<Result<BackupService.Page>> done) {
-    client.later(done, setAside.read(number, cursor));
+  public void readSetAside(long number, Optional<String> cursor, Consumer<Result<Page>> done) {
+    client.later(done, kept.read(number, cursor));
   }
 
   @Override
   public void discardSetAside(long number, Consumer<Result<Void>> done) {
-    setAside.discard(number, result -> client.later(done, result));
+    kept.discard(number, result -> client.later(done, result));
   }
 
   @Override
@@ -188,7 +162,7 @@ public final class RingBackups implements Backups {
         plan,
         Step.CLOSE,
         closed -> {
-          if (closed.fold(ok -> false, failure -> failure.kind() == Failure.Kind.REFUSED)) {
+          if (closed.hasFailed(Failure.Kind.REFUSED)) {
             walk(plan, Step.CANCEL, cancelled -> done.accept(cancelled.then(ok -> closed)));
           } else {
             done.accept(closed.map(isAnyFinished -> !isAnyFinished));
@@ -231,13 +205,13 @@ public final class RingBackups implements Backups {
   @Override
   public void write(
       RestorePlan plan, Optional<String> prefix, Bytes page, Consumer<Result<Integer>> done) {
-    BackupRows.decode(node.codec, page)
+    BackupRows.decode(client.node.codec, page)
         .<Integer>proceed(
             invalid -> client.later(done, invalid),
             stored -> {
               // The clocks of a ring in use have kept running since the backup.
               Content content =
-                  stored.after(prefix.isEmpty() ? 0 : BackupClock.ageOf(stored, node.world));
+                  stored.after(prefix.isEmpty() ? 0 : BackupClock.ageOf(stored, client.node.world));
               List<Row> rows =
                   content.rows().stream()
                       .filter(row -> prefix.isEmpty() || isMerged(row, prefix.get()))
@@ -277,17 +251,11 @@ public final class RingBackups implements Backups {
   /** Passes the leader's reply to {@code next}, or a failure to {@code done}. */
   private <R extends ClientMessage.Reply, T> void ask(
       Id at, BackupMessage request, Class<R> type, Consumer<Result<T>> done, Consumer<R> next) {
-    client.execute(
-        at,
-        request,
-        TIMEOUT,
-        result ->
-            result
-                .<R>then(
-                    reply ->
-                        reply instanceof BackupMessage.Declined declined
-                            ? Result.failed(declined.kind(), declined.reason())
-                            : OperationClient.as(type, same -> same, reply))
-                .proceed(done, next));
+    Function<ClientMessage.Reply, Result<R>> read =
+        reply ->
+            reply instanceof BackupMessage.Declined declined
+                ? Result.failed(declined.kind(), declined.reason())
+                : OperationClient.as(type, same -> same, reply);
+    client.execute(at, request, TIMEOUT, result -> result.then(read).proceed(done, next));
   }
 }

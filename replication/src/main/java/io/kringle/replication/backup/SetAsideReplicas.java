@@ -11,7 +11,7 @@ import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.RecordRows;
 import io.kringle.ring.Arc;
-import io.kringle.spi.BackupService;
+import io.kringle.spi.BackupService.Page;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,35 +117,30 @@ public final class SetAsideReplicas {
    * Returns a page of a partial backup: the pages of the replica, and then all other ids as
    * missing.
    */
-  public Result<BackupService.Page> read(long number, Optional<String> cursor) {
-    return find(number)
-        .then(
-            replica -> {
-              long index =
-                  cursor
-                      .map(text -> text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0)
-                      .orElse(1L);
-              return index >= 1 && index <= lastIndex(replica)
-                  ? Result.ok(page(number, replica, index))
-                  : Result.failed(Failure.Kind.INVALID, "the backup cursor is malformed");
-            });
+  public Result<Page> read(long number, Optional<String> cursor) {
+    long index =
+        cursor.map(text -> text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0).orElse(1L);
+    return find(number).then(replica -> page(number, replica, index));
   }
 
   private static long lastIndex(SetAsideReplica replica) {
     return replica.pages() + (replica.range().isCircle() ? 0 : 1);
   }
 
-  private BackupService.Page page(long number, SetAsideReplica replica, long index) {
+  private Result<Page> page(long number, SetAsideReplica replica, long index) {
+    if (index < 1 || index > lastIndex(replica)) {
+      return Result.failed(Failure.Kind.INVALID, "the backup cursor is malformed");
+    }
     String from = replica.range().from().toString();
     String to = replica.range().to().toString();
     if (index > replica.pages()) {
-      return new BackupService.Page(to, from, true, true, true, new byte[0], Optional.empty());
+      return Result.ok(new Page(to, from, true, true, true, new byte[0], Optional.empty()));
     }
     byte[] content = node.storage.log(number, index, index, PAGE_BYTES).get(0).entry().array();
     Optional<String> next =
         index < lastIndex(replica) ? Optional.of(Long.toString(index + 1)) : Optional.empty();
-    return new BackupService.Page(
-        from, to, index == 1, index == replica.pages(), false, content, next);
+    return Result.ok(
+        new Page(from, to, index == 1, index == replica.pages(), false, content, next));
   }
 
   /** Deletes a replica's pages. */

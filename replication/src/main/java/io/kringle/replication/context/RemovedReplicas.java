@@ -1,7 +1,7 @@
 package io.kringle.replication.context;
 
 import io.kringle.common.Bytes;
-import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ArcStorage.Batch;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RemovedReplica;
@@ -41,18 +41,17 @@ public final class RemovedReplicas {
    *
    * @param generation of a committed configuration that excludes this node
    */
-  public void add(long arc, long term, long generation, ArcStorage.Batch batch) {
+  public void add(long arc, long term, long generation, Batch batch) {
     add(arc, new RemovedReplica(generation, term, ++latest, Optional.empty(), List.of()), batch);
   }
 
   /** Records that an arc, with these past splits, ended in a merge. */
-  public void add(
-      long arc, long term, PastMerge merge, List<PastSplit> splits, ArcStorage.Batch batch) {
+  public void add(long arc, long term, PastMerge merge, List<PastSplit> splits, Batch batch) {
     long generation = merge.whole().generation();
     add(arc, new RemovedReplica(generation, term, ++latest, Optional.of(merge), splits), batch);
   }
 
-  private void add(long arc, RemovedReplica removed, ArcStorage.Batch batch) {
+  private void add(long arc, RemovedReplica removed, Batch batch) {
     byArc.put(arc, removed);
     batch.putMeta(arc, Bytes.of(codec.encode(removed)));
     if (byArc.size() > MAX_REMOVALS) {

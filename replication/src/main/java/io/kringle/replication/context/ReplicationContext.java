@@ -54,7 +54,7 @@ public final class ReplicationContext {
 
   public final Replicas replicas;
 
-  public final ReplicationCounters counters = new ReplicationCounters();
+  public final Counters counters = new Counters();
   public final Callers callers = new Callers();
   public final SpaceShares spaceShares = new SpaceShares();
   public final RemovedReplicas removedReplicas;
@@ -81,6 +81,17 @@ public final class ReplicationContext {
   private StorageSpace space = StorageSpace.Disk.of(SpaceLevel.OK);
 
   private PromiseGate promises = this::transmit;
+
+  /** Counts replication events since the start of the node, for its metrics. */
+  public static final class Counters {
+    public long elections;
+    public long applied;
+    public long snapshots;
+    public long sent;
+    public long damaged;
+    public long recovered;
+    public long suspensions;
+  }
 
   /** Gives a replica access to the other replicas of its node. */
   public interface Replicas {

@@ -1,9 +1,10 @@
 package io.kringle.replication.ledgers;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
-import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.requests.ClientOperation;
@@ -43,8 +44,7 @@ final class AppendLane {
   private boolean isInFlight;
   private boolean isTouched;
 
-  private record Waiting(
-      OpId op, Bytes payload, long deadline, Consumer<Result<ClientMessage.Reply>> done) {}
+  private record Waiting(OpId op, Bytes payload, long deadline, Consumer<Result<Reply>> done) {}
 
   /** {@code emptied} runs when the lane becomes idle, after which it is not used again. */
   AppendLane(OperationClient client, LedgerName ledger, Duration timeout, Runnable emptied) {
@@ -58,7 +58,7 @@ final class AppendLane {
    * Queues an item until {@link #endTurn}; returns whether it is the first of this turn. Deadlines
    * must not decrease.
    */
-  boolean add(OpId op, Bytes payload, long deadline, Consumer<Result<ClientMessage.Reply>> done) {
+  boolean add(OpId op, Bytes payload, long deadline, Consumer<Result<Reply>> done) {
     waiting.add(new Waiting(op, payload, deadline, done));
     boolean isFirst = !isTouched;
     isTouched = true;
@@ -79,7 +79,7 @@ final class AppendLane {
     List<Waiting> items = next();
     List<OpId> ops = items.stream().map(Waiting::op).toList();
     List<Bytes> payloads = items.stream().map(Waiting::payload).toList();
-    LedgerMessage.Add add = new LedgerMessage.Add(ledger, ops, payloads, 0);
+    LedgerMessage.Add add = new LedgerMessage.Add(ledger, ops, payloads, 0, FairShare.ANONYMOUS);
     String token = client.node.callers.ofRequest.apply(add);
     client.execute(
         ledger.id(),
@@ -105,9 +105,9 @@ final class AppendLane {
     return items;
   }
 
-  private void onReply(List<Waiting> items, Result<ClientMessage.Reply> result) {
+  private void onReply(List<Waiting> items, Result<Reply> result) {
     isInFlight = false;
-    if (result instanceof Result.Ok<ClientMessage.Reply> ok
+    if (result instanceof Result.Ok<Reply> ok
         && ok.value() instanceof DataReply.WriteAllReply all
         && all.each().size() == items.size()) {
       for (int i = 0; i < items.size(); i++) {

@@ -43,10 +43,8 @@ final class AppendQueue {
   void add(
       LedgerName ledger, OpId op, Bytes payload, Duration timeout, Consumer<Result<Reply>> done) {
     if (size >= CAPACITY) {
-      client.fail(
-          done,
-          Failure.Kind.OVERLOADED,
-          "too many appends to replicated logs are pending on this node; retry later");
+      String reason = "too many appends to replicated logs are pending on this node; retry later";
+      client.fail(done, Failure.Kind.OVERLOADED, reason);
       return;
     }
     size++;

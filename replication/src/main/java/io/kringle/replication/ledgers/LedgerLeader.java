@@ -14,6 +14,7 @@ import io.kringle.replication.arcs.leader.DecodedRow;
 import io.kringle.replication.arcs.leader.LeaderDuty;
 import io.kringle.replication.arcs.leader.Overlay;
 import io.kringle.replication.arcs.leader.Proposals;
+import io.kringle.replication.ledgers.LedgerMessage.Add;
 import io.kringle.replication.ledgers.LedgerMessage.LedgerPage;
 import io.kringle.replication.ledgers.LedgerMessage.LedgerSummary;
 import io.kringle.replication.messages.ClientMessage;
@@ -25,16 +26,19 @@ import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Id;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -54,7 +58,7 @@ public final class LedgerLeader implements LeaderDuty {
   private static final int ROW_BYTES = 256;
 
   private final ArcLeader leader;
-  private final LedgerListeners listeners;
+  private final List<Ledgers.Listener> listeners;
   private final Replica replica;
   private final Proposals proposals;
   private final Overlay overlay;
@@ -73,6 +77,10 @@ public final class LedgerLeader implements LeaderDuty {
   private final LeaderMemory.Account account;
   private long additions;
 
+  private interface Query<T> {
+    Optional<T> from(LedgerReader reader);
+  }
+
   private static final class Append {
     final Id ledger;
     final LedgerItems items;
@@ -84,7 +92,7 @@ public final class LedgerLeader implements LeaderDuty {
     }
   }
 
-  LedgerLeader(ArcLeader leader, LedgerListeners listeners) {
+  LedgerLeader(ArcLeader leader, List<Ledgers.Listener> listeners) {
     this.leader = leader;
     this.listeners = listeners;
     this.replica = leader.replica;
@@ -98,7 +106,7 @@ public final class LedgerLeader implements LeaderDuty {
             () -> evictDownTo(open.size() / 2));
   }
 
-  public void add(LedgerMessage.Add add, Consumer<Reply> done) {
+  public void add(Add add, Consumer<Reply> done) {
     Id id = add.ledger();
     Reads rows = from -> dryRun(from, id, add.ops().size(), add.bytes(), 0);
     leader.inOrder(
@@ -112,13 +120,21 @@ public final class LedgerLeader implements LeaderDuty {
   }
 
   void readLedger(LedgerMessage.ReadLedger read, Consumer<Reply> done) {
-    Reads page = from -> LedgerReader.dryRun(replica, from).page(read.ledger(), read.after());
-    leader.readMany(0, page, reply -> readPage(read, reply), done);
+    read(read.ledger(), from -> from.page(read.ledger(), read.after()), LedgerPage::of, done);
   }
 
   void describeLedger(LedgerMessage.DescribeLedger request, Consumer<Reply> done) {
-    Reads summary = from -> LedgerReader.dryRun(replica, from).summary(request.ledger(), listeners);
-    leader.readMany(0, summary, reply -> summarize(request.ledger(), reply), done);
+    Id id = request.ledger();
+    read(id, from -> from.summary(id, audience(id)), LedgerSummary::new, done);
+  }
+
+  private <T> void read(Id id, Query<T> query, Function<T, Reply> as, Consumer<Reply> done) {
+    ReadQueue.Read request =
+        reply -> {
+          Optional<T> found = replica.range().contains(id) ? query.from(reader) : Optional.empty();
+          reply.accept(found.map(as).orElse(NotLeader.UNKNOWN));
+        };
+    leader.readMany(0, from -> query.from(LedgerReader.dryRun(replica, from)), request, done);
   }
 
   @Override
@@ -156,7 +172,7 @@ public final class LedgerLeader implements LeaderDuty {
   }
 
   /** Appends the new items in one entry; replies as {@link AppendReplies} does. */
-  private void append(LedgerMessage.Add add, Consumer<Reply> done) {
+  private void append(Add add, Consumer<Reply> done) {
     Id id = add.ledger();
     int envelopes = ENVELOPE * (add.ops().size() - 1);
     Optional<OpenLedger> found =
@@ -189,14 +205,11 @@ public final class LedgerLeader implements LeaderDuty {
   }
 
   private static Proposals.Operation operation(OpId op, Id ledger) {
-    return new Proposals.Operation(op, LedgerMessage.Add.class, ledger);
+    return new Proposals.Operation(op, Add.class, ledger);
   }
 
   private void propose(
-      LedgerMessage.Add add,
-      OpenLedger ledger,
-      Map<OpId, Consumer<Reply>> operations,
-      List<Bytes> payloads) {
+      Add add, OpenLedger ledger, Map<OpId, Consumer<Reply>> operations, List<Bytes> payloads) {
     Id id = add.ledger();
     int count = payloads.size();
     LedgerHead before = proposed.head(id).orElse(null);
@@ -207,7 +220,7 @@ public final class LedgerLeader implements LeaderDuty {
       return;
     }
     int bytes = FieldRanges.bytes(payloads) + ENVELOPE * count;
-    long index = reserve(bytes + ROW_BYTES);
+    long index = overlay.take(bytes + 2 * ROW_BYTES);
     LedgerItems items =
         new LedgerItems(
             index,
@@ -235,19 +248,12 @@ public final class LedgerLeader implements LeaderDuty {
     drop(id, head, ledger.trim(proposed, head, head.last(), true, 0, items.time()));
   }
 
-  /** Makes room for a head and further rows, and returns the index of their entry. */
-  private long reserve(long bytes) {
-    long index = overlay.reserve(bytes + ROW_BYTES);
-    overlay.count(bytes + ROW_BYTES);
-    return index;
-  }
-
   /** Proposes a trim, and returns whether it drops anything. */
   private boolean drop(Id ledger, LedgerHead head, OpenLedger.Trim trim) {
     if (trim.batches().isEmpty() || !overlay.covers(ledger)) {
       return false;
     }
-    long index = reserve((long) ROW_BYTES / 2 * trim.batches().size());
+    long index = overlay.take(ROW_BYTES + (long) ROW_BYTES / 2 * trim.batches().size());
     trim.batches()
         .forEach(first -> overlay.put(ledger, StorageKeys.ofItem(ledger, first), null, 0));
     overlay.put(
@@ -262,8 +268,7 @@ public final class LedgerLeader implements LeaderDuty {
   private boolean isNew(OpId op, Id id, OpenLedger ledger, long born, Consumer<Reply> done) {
     Optional<Long> earlier = ledger.sequenceOf(op);
     if (earlier.isPresent()) {
-      int audience = listeners.audience(id);
-      done.accept(new DataReply.Added(earlier.get(), audience, replica.known()));
+      done.accept(new DataReply.Added(earlier.get(), audience(id), replica.known()));
       return false;
     }
     if (ledger.mayForget(born)) {
@@ -286,7 +291,7 @@ public final class LedgerLeader implements LeaderDuty {
       done.accept(refusal.orElse(NotLeader.UNKNOWN));
       return;
     }
-    LedgerHead head = before.get().keeping(reserve(0), retain.retention());
+    LedgerHead head = before.get().keeping(overlay.take(ROW_BYTES), retain.retention());
     overlay.put(id, StorageKeys.ofLedger(id), head, 0);
     String payer = proposals.charge(Proposals.Demand.NONE, FairShare.ANONYMOUS, 1, ROW_BYTES);
     trim(id, ledger.orElseThrow(), head, retain.before());
@@ -302,20 +307,11 @@ public final class LedgerLeader implements LeaderDuty {
     proposals.await(op, payer, ROW_BYTES, retained, done);
   }
 
-  private void summarize(Id ledger, Consumer<Reply> done) {
-    Optional<Ledgers.Summary> summary =
-        replica.range().contains(ledger) ? reader.summary(ledger, listeners) : Optional.empty();
-    done.accept(summary.<Reply>map(LedgerSummary::new).orElse(NotLeader.UNKNOWN));
+  private int audience(Id ledger) {
+    return listeners.stream().mapToInt(listener -> listener.audience(ledger)).sum();
   }
 
-  private void readPage(LedgerMessage.ReadLedger read, Consumer<Reply> done) {
-    Optional<Ledgers.Page> page =
-        replica.range().contains(read.ledger())
-            ? reader.page(read.ledger(), read.after())
-            : Optional.empty();
-    done.accept(page.<Reply>map(LedgerPage::of).orElse(NotLeader.UNKNOWN));
-  }
-
+  /** Returns the reply for a committed item, once its listeners have counted the subscribers. */
   private Reply added(Append append, long sequence) {
     announce();
     return new DataReply.Added(sequence, append.audience, append.items.index());
@@ -330,24 +326,20 @@ public final class LedgerLeader implements LeaderDuty {
     }
     byLedger.forEach(
         (ledger, all) -> {
-          List<LedgerItems> batches = all.stream().map(append -> append.items).toList();
-          Optional.ofNullable(open.get(ledger))
-              .ifPresent(known -> batches.forEach(known::remember));
-          int audience = listeners.onAppended(ledger, flatten(batches));
+          List<Ledgers.Item> items = new ArrayList<>();
+          OpenLedger known = open.get(ledger);
+          for (Append append : all) {
+            if (known != null) {
+              known.remember(append.items);
+            }
+            long sequence = append.items.first();
+            for (Bytes payload : append.items.payloads()) {
+              items.add(new Ledgers.Item(sequence++, payload));
+            }
+          }
+          int audience = listeners.stream().mapToInt(each -> each.onAppended(ledger, items)).sum();
           all.forEach(append -> append.audience = audience);
         });
-  }
-
-  private static List<Ledgers.Item> flatten(List<LedgerItems> all) {
-    List<Ledgers.Item> flat = new ArrayList<>();
-    for (LedgerItems items : all) {
-      long sequence = items.first();
-      for (Bytes payload : items.payloads()) {
-        flat.add(new Ledgers.Item(sequence, payload));
-        sequence++;
-      }
-    }
-    return flat;
   }
 
   /** Trims the oldest items during a sweep, or goes on with a long trim. */
@@ -358,8 +350,8 @@ public final class LedgerLeader implements LeaderDuty {
   }
 
   private void trim(Id id, OpenLedger ledger, LedgerHead head, long before) {
-    if (drop(
-        id, head, ledger.trim(proposed, head, head.last(), false, before, replica.clock.now()))) {
+    long now = replica.clock.now();
+    if (drop(id, head, ledger.trim(proposed, head, head.last(), false, before, now))) {
       overlay.freesSpace();
       Reads rows = from -> dryRun(from, id, 0, 0, 0);
       leader.readAfterLog(done -> leader.inOrder(id, 0, rows, () -> trim(id), done), refusal -> {});
@@ -398,6 +390,40 @@ public final class LedgerLeader implements LeaderDuty {
     while (open.size() > count) {
       OpenLedger evicted = open.remove(open.keySet().iterator().next());
       evictedExpireAt = Math.max(evictedExpireAt, requireNonNull(evicted).expiresAt());
+    }
+  }
+
+  /**
+   * Collects the results of a batch of appends. The caller gets one reply when every item has a
+   * result, or the first rejection or drop alone. It then retries the whole batch, and the items
+   * that were appended keep their numbers.
+   */
+  private static final class AppendReplies {
+    private final List<ClientMessage.MutationReply> replies;
+    private final Consumer<Reply> done;
+    private int open;
+
+    AppendReplies(int items, Consumer<Reply> done) {
+      this.replies = new ArrayList<>(Collections.nCopies(items, new DataReply.NotNext()));
+      this.done = done;
+      this.open = items;
+    }
+
+    /** Records the result of one item; ignored once the caller has its reply. */
+    void take(int position, Reply reply) {
+      if (open == 0) {
+        return;
+      }
+      if (reply instanceof DataReply.Added || reply instanceof DataReply.NotNext) {
+        replies.set(position, (ClientMessage.MutationReply) reply);
+        open--;
+        if (open == 0) {
+          done.accept(new DataReply.WriteAllReply(replies));
+        }
+      } else {
+        open = 0;
+        done.accept(reply);
+      }
     }
   }
 }

@@ -39,14 +39,11 @@ final class LedgerMender {
   /** Adds the changes to a batch. Blocks while it reads the whole arc. */
   static void mend(Replica replica, ArcStorage.Batch batch) {
     LedgerMender mender = new LedgerMender(batch, replica.node.codec);
-    List<ArcStorage.StoredRecord> chunk =
-        replica.node.storage.scan(replica.range(), Optional.empty(), CHUNK_BYTES);
-    while (!chunk.isEmpty()) {
-      chunk.forEach(mender::visit);
-      chunk =
-          replica.node.storage.scan(
-              replica.range(), Optional.of(ArcStorage.StoredRecord.lastKey(chunk)), CHUNK_BYTES);
-    }
+    replica
+        .node
+        .storage
+        .scanAll(replica.range(), Optional.empty(), CHUNK_BYTES)
+        .forEach(mender::visit);
     mender.finish();
   }
 

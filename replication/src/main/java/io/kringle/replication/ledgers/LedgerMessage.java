@@ -2,7 +2,6 @@ package io.kringle.replication.ledgers;
 
 import io.kringle.Retention;
 import io.kringle.common.Bytes;
-import io.kringle.common.FairShare;
 import io.kringle.common.Ranges;
 import io.kringle.common.access.Grant;
 import io.kringle.replication.LedgerEpochs;
@@ -13,6 +12,7 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.DataReply.Added;
 import io.kringle.replication.messages.DataReply.NotNext;
+import io.kringle.replication.messages.DataReply.WriteAllReply;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Id;
@@ -53,11 +53,6 @@ public sealed interface LedgerMessage extends ClientMessage {
       Grant.checkLabel(token);
     }
 
-    /** Creates a request in the sender's own name. */
-    public Add(LedgerName name, List<OpId> ops, List<Bytes> payloads, long born) {
-      this(name, ops, payloads, born, FairShare.ANONYMOUS);
-    }
-
     /** Returns this request in the name of a token. */
     public Add chargedTo(String label) {
       return label.equals(token) ? this : new Add(name, ops, payloads, born, label);
@@ -94,9 +89,7 @@ public sealed interface LedgerMessage extends ClientMessage {
           Stream.of(replies)
               .map(
                   one ->
-                      one instanceof DataReply.WriteAllReply all
-                          ? all.each()
-                          : List.of((MutationReply) one))
+                      one instanceof WriteAllReply all ? all.each() : List.of((MutationReply) one))
               .toList());
     }
 
@@ -106,7 +99,7 @@ public sealed interface LedgerMessage extends ClientMessage {
       boolean isRejection =
           results.size() == 1
               && !(results.get(0) instanceof Added || results.get(0) instanceof NotNext);
-      return isRejection ? results.get(0) : new DataReply.WriteAllReply(results);
+      return isRejection ? results.get(0) : new WriteAllReply(results);
     }
   }
 

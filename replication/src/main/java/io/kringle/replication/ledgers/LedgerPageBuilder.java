@@ -1,6 +1,5 @@
 package io.kringle.replication.ledgers;
 
-import io.kringle.Retention;
 import io.kringle.common.Bytes;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
@@ -57,7 +56,7 @@ final class LedgerPageBuilder {
     for (Bytes payload : some.payloads()) {
       if (sequence == next) {
         next++;
-        if (items.isEmpty() && isBeyond(sequence, begin, some.time())) {
+        if (items.isEmpty() && head.isBeyond(sequence, begin, now - some.time())) {
           first = next;
         } else {
           items.add(new Ledgers.Item(sequence, payload));
@@ -67,13 +66,6 @@ final class LedgerPageBuilder {
       sequence++;
     }
     bytes = items.isEmpty() ? 0 : bytes;
-  }
-
-  private boolean isBeyond(long sequence, long begin, long time) {
-    Retention bounds = head.retention();
-    return head.last() - sequence >= bounds.items()
-        || (head.total() - begin > bounds.bytes() && sequence != head.last())
-        || now - time > bounds.age().toMillis();
   }
 
   Ledgers.Page build() {

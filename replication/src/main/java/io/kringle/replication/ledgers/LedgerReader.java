@@ -16,26 +16,13 @@ import io.kringle.ring.Id;
 import java.util.Optional;
 
 /** Reads append-only logs from the local replica. Corrupt items are repaired, never returned. */
-public final class LedgerReader {
+public record LedgerReader(
+    Replica replica, StorageReader source, Optional<Overlay> overlay, boolean isDryRun) {
   /** Ledgers are read in order, so a miss loads this much of what follows. */
   private static final int READ_AHEAD_BYTES = 512 * 1024;
 
-  private final Replica replica;
-
-  private final StorageReader source;
-  private final Optional<Overlay> overlay;
-  private final boolean isDryRun;
-
   public LedgerReader(Replica replica) {
     this(replica, replica.node.storage, Optional.empty(), false);
-  }
-
-  private LedgerReader(
-      Replica replica, StorageReader source, Optional<Overlay> overlay, boolean isDryRun) {
-    this.replica = replica;
-    this.source = source;
-    this.overlay = overlay;
-    this.isDryRun = isDryRun;
   }
 
   /** Returns a reader that takes a missing batch for a cache miss, and reads ahead from there. */
@@ -93,11 +80,10 @@ public final class LedgerReader {
 
   /** Returns a page of retained items; empty if one is corrupt. */
   public Optional<Ledgers.Page> page(Id ledger, long after) {
-    Optional<LedgerHead> found = head(ledger);
-    if (found.isEmpty()) {
+    LedgerHead head = head(ledger).orElse(null);
+    if (head == null) {
       return Optional.empty();
     }
-    LedgerHead head = found.get();
     LedgerPageBuilder page =
         new LedgerPageBuilder(
             head, Math.min(after, head.last()), replica.clock.now(), replica.recoveries());
@@ -112,11 +98,11 @@ public final class LedgerReader {
   }
 
   /** Returns the summary of a ledger; empty if an item is corrupt. */
-  Optional<Ledgers.Summary> summary(Id ledger, LedgerListeners listeners) {
-    return head(ledger).flatMap(head -> summary(ledger, head, listeners.audience(ledger)));
-  }
-
-  private Optional<Ledgers.Summary> summary(Id ledger, LedgerHead head, int audience) {
+  Optional<Ledgers.Summary> summary(Id ledger, int audience) {
+    LedgerHead head = head(ledger).orElse(null);
+    if (head == null) {
+      return Optional.empty();
+    }
     LedgerPageBuilder page =
         new LedgerPageBuilder(head, 0, replica.clock.now(), replica.recoveries());
     long bytes = 0;

@@ -149,7 +149,9 @@ final class OpenLedger {
     long index = 0;
     while (first <= stored && first < head.first() + MAX_TRIM) {
       Oldest next = oldest(reader, head, stored, first, isStep).orElse(null);
-      if (next == null || (first >= before && !isBeyond(next, head, now))) {
+      if (next == null
+          || (first >= before
+              && !head.isBeyond(next.last(), next.beginOfLast(), now - next.time()))) {
         break;
       }
       LongStream.rangeClosed(first, next.lastBatch()).forEach(batches::add);
@@ -157,13 +159,6 @@ final class OpenLedger {
       index = next.index();
     }
     return new Trim(batches, first, index);
-  }
-
-  private static boolean isBeyond(Oldest items, LedgerHead head, long now) {
-    Retention bounds = head.retention();
-    return head.last() - items.last() >= bounds.items()
-        || (head.total() - items.beginOfLast() > bounds.bytes() && items.last() != head.last())
-        || now - items.time() > bounds.age().toMillis();
   }
 
   private static long expiry(long time, Retention bounds) {
@@ -184,10 +179,8 @@ final class OpenLedger {
       oldest =
           reader
               .items(id, head, first)
-              .map(
-                  items ->
-                      numbers(
-                          first, isStep, isStep ? endOfStep(reader, head, stored, items) : items));
+              .map(items -> isStep ? endOfStep(reader, head, stored, items) : items)
+              .map(end -> numbers(first, isStep, end));
     }
     return oldest;
   }

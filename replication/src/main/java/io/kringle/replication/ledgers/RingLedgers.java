@@ -9,11 +9,12 @@ import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Reads;
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.ledgers.LedgerMessage.AddAllReply;
 import io.kringle.replication.ledgers.LedgerMessage.ReadLedger;
+import io.kringle.replication.ledgers.LedgerMessage.Retain;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.DataReply.Added;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.requests.LeaderCache;
@@ -22,6 +23,8 @@ import io.kringle.replication.requests.OperationServer;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -29,36 +32,30 @@ import java.util.function.Consumer;
  * Lets callers on this node use replicated append-only logs, and receives the requests for them.
  */
 public final class RingLedgers implements Ledgers {
-  private final ReplicationContext node;
   private final OperationClient client;
   private final OperationServer server;
-  private final LedgerListeners listeners = new LedgerListeners();
+  private final List<Listener> listeners = new ArrayList<>();
   private final AppendBundler bundler;
   private final AppendQueue queue;
   private final long session;
   private long operations;
 
   public RingLedgers(OperationClient client) {
-    this.node = client.node;
     this.client = client;
     this.server = client.server;
     this.bundler = new AppendBundler(client);
     this.queue = new AppendQueue(client, bundler);
-    this.session = node.world.random().nextLong();
+    this.session = client.node.world.random().nextLong();
   }
 
   /** Registers the leader and the requests. */
   public void register() {
-    node.onLeadershipChanged(listeners::onLeadershipChanged);
+    client.node.onLeadershipChanged(() -> listeners.forEach(Listener::onLeadershipChanged));
     server.groups.subjects.addMender(LedgerMender::mend);
     server.groups.subjects.addDuty(leader -> new LedgerLeader(leader, listeners));
     server.on(LedgerMessage.Add.class, this::add);
     server.on(LedgerMessage.AddAll.class, this::addAll);
-    server.onLeader(
-        LedgerMessage.Retain.class,
-        LedgerMessage.Retain::ledger,
-        LedgerLeader.class,
-        LedgerLeader::retain);
+    server.onLeader(Retain.class, Retain::ledger, LedgerLeader.class, LedgerLeader::retain);
     server.onLeader(
         ReadLedger.class, ReadLedger::ledger, LedgerLeader.class, LedgerLeader::readLedger);
     server.onLeader(
@@ -70,7 +67,7 @@ public final class RingLedgers implements Ledgers {
   }
 
   private void add(LedgerMessage.Add add, Consumer<Reply> reply) {
-    node.callers.claim(add.token());
+    client.node.callers.claim(add.token());
     LedgerMessage.Add charged = add.chargedTo(server.payer(add.token()));
     server.leading(add.ledger(), LedgerLeader.class, reply).ifPresent(at -> at.add(charged, reply));
   }
@@ -111,9 +108,7 @@ public final class RingLedgers implements Ledgers {
         ? Result.failed(
             Failure.Kind.REFUSED, "the ledger (append-only log) has used up its numbers")
         : OperationClient.as(
-            DataReply.Added.class,
-            added -> new Appended(added.sequence(), added.audience()),
-            reply);
+            Added.class, added -> new Appended(added.sequence(), added.audience()), reply);
   }
 
   @Override
@@ -125,12 +120,6 @@ public final class RingLedgers implements Ledgers {
         LedgerMessage.LedgerPage.class,
         page -> page.page(after),
         done);
-  }
-
-  @Override
-  public void retain(
-      LedgerName ledger, Retention retention, Duration timeout, Consumer<Result<Retention>> done) {
-    trim(ledger, 0, retention, timeout, done);
   }
 
   @Override
@@ -153,7 +142,7 @@ public final class RingLedgers implements Ledgers {
       Consumer<Result<Retention>> done) {
     client.call(
         ledger.id(),
-        new LedgerMessage.Retain(nextOperation(), ledger, retention, before),
+        new Retain(nextOperation(), ledger, retention, before),
         timeout,
         LedgerMessage.Retained.class,
         LedgerMessage.Retained::retention,
@@ -200,7 +189,7 @@ public final class RingLedgers implements Ledgers {
             server
                 .replica(ledger)
                 .ifPresent(here -> LedgerReader.dryRun(here, from).page(ledger, after));
-    return node.waiting.inAnyOrder(0, page, then);
+    return client.node.waiting.inAnyOrder(0, page, then);
   }
 
   @Override

@@ -96,10 +96,6 @@ public sealed interface DataReply extends ClientMessage.Reply {
       Ranges.notNegative("an index", applied);
     }
 
-    public Added to(int listeners) {
-      return new Added(sequence, listeners, applied);
-    }
-
     @Override
     public long appliedIndex() {
       return applied;

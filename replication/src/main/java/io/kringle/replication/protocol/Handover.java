@@ -1,14 +1,15 @@
 package io.kringle.replication.protocol;
 
+import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.arcs.Decommission;
-import io.kringle.replication.arcs.FinalCheckpoint;
 import io.kringle.replication.arcs.PlannedAbsence;
 import io.kringle.replication.arcs.RaftGroups;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.raft.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,11 @@ import java.util.function.Supplier;
 
 /** Takes a node out of its Raft groups: for a restart, or for good. */
 public final class Handover {
+  /** A disk that fails or hangs must not keep the node from stopping. */
+  private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final Failure UNSAVED = Failure.of(Failure.Kind.TIMEOUT, "clocks are not saved");
+
   final PlannedAbsence plannedAbsence;
   final Decommission decommission;
   private final ReplicationContext node;
@@ -57,10 +63,22 @@ public final class Handover {
     decommission.beginStop(done);
   }
 
-  /** Renews the notice of an absence, which may have expired, and persists the arcs' clocks. */
+  /**
+   * Renews the notice of an absence, which may have expired, and persists the arcs' clocks, so that
+   * none falls back. Calls {@code done} once: when they are durable, or after a second.
+   */
   public void finishStop(Runnable done) {
     plannedAbsence.renew();
-    FinalCheckpoint.write(node, groups.all(), done);
+    List<Replica> alive =
+        groups.all().stream().map(group -> group.replica).filter(Replica::isAlive).toList();
+    Consumer<Result<List<Replica>>> once =
+        Callbacks.within(node.world, CHECKPOINT_TIMEOUT, UNSAVED, result -> done.run());
+    Callbacks.<Replica, Replica>gather(alive, this::saveClock, all -> once.accept(Result.ok(all)));
+  }
+
+  private void saveClock(Replica replica, Consumer<Replica> saved) {
+    replica.saveClock();
+    replica.whenSaved(() -> node.world.after(Duration.ZERO, () -> saved.accept(replica)));
   }
 
   /**

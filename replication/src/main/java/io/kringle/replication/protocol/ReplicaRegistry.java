@@ -2,7 +2,6 @@ package io.kringle.replication.protocol;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.arcs.RaftGroup;
-import io.kringle.replication.arcs.RaftGroups;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Entry;
@@ -14,16 +13,10 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Gives each replica access to the other replicas of its node. */
-final class ReplicaRegistry implements ReplicationContext.Replicas {
-  private final Replication replication;
-  private final RaftGroups groups;
-
-  ReplicaRegistry(Replication replication) {
-    this.replication = replication;
-    this.groups = replication.groups;
-  }
+record ReplicaRegistry(Replication replication) implements ReplicationContext.Replicas {
 
   @Override
   public void begin(long arc, ArcMeta meta, boolean campaigns) {
@@ -37,22 +30,19 @@ final class ReplicaRegistry implements ReplicationContext.Replicas {
 
   @Override
   public boolean isFree(Arc arc, long but) {
-    return groups.all().stream()
+    return replication.groups.all().stream()
         .allMatch(group -> group.replica.arc == but || !group.replica.range().overlaps(arc));
   }
 
   @Override
   public boolean isAbandoned(Merging merging, long right, Id border) {
-    RaftGroup left = groups.byArc().get(merging.with());
-    return left != null
-        ? left.replica.hasOutlived(merging.term())
-        : replication
-            .node
-            .removedReplicas
-            .find(merging.with())
-            .map(RemovedReplica::merge)
-            .filter(end -> end.filter(by -> by.canBeOf(merging.with(), right, border)).isEmpty())
-            .isPresent();
+    RaftGroup left = replication.groups.byArc().get(merging.with());
+    if (left != null) {
+      return left.replica.hasOutlived(merging.term());
+    }
+    Optional<RemovedReplica> ended = replication.node.removedReplicas.find(merging.with());
+    return ended.isPresent()
+        && ended.get().merge().filter(by -> by.canBeOf(merging.with(), right, border)).isEmpty();
   }
 
   @Override
@@ -67,12 +57,12 @@ final class ReplicaRegistry implements ReplicationContext.Replicas {
 
   @Override
   public void forget(long arc) {
-    groups.remove(arc);
+    replication.groups.remove(arc);
   }
 
   @Override
   public boolean isGroupMember(Id id, long incarnation) {
-    return groups.all().stream()
+    return replication.groups.all().stream()
         .flatMap(group -> group.replica.configuration().members().stream())
         .anyMatch(each -> each.incarnation() == incarnation && each.id().equals(id));
   }
@@ -80,7 +70,7 @@ final class ReplicaRegistry implements ReplicationContext.Replicas {
   @Override
   public void setAside(long arc, ArcStorage.Batch batch) {
     replication.subjects.setAside.add(
-        Objects.requireNonNull(groups.byArc().get(arc)).replica, batch);
+        Objects.requireNonNull(replication.groups.byArc().get(arc)).replica, batch);
   }
 
   @Override

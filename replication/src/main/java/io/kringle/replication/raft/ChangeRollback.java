@@ -1,7 +1,7 @@
 package io.kringle.replication.raft;
 
 import io.kringle.replication.messages.stored.Configuration;
-import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.Entry.ChangeMembers;
 import io.kringle.ring.Peer;
 import java.util.Optional;
 
@@ -51,8 +51,7 @@ public final class ChangeRollback {
 
   private static boolean hasProposedTheLatest(Replica replica) {
     Peer self = replica.node.self();
-    return replica.log.entry(replica.configurations.latestIndex())
-            instanceof Entry.ChangeMembers change
+    return replica.log.entry(replica.configurations.latestIndex()) instanceof ChangeMembers change
         && change.term() == replica.log.lastTerm()
         && Configuration.same(change.by(), self);
   }

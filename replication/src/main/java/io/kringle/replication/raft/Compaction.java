@@ -51,17 +51,9 @@ final class Compaction {
       delayedBytes += bytes;
     } else {
       delayedBytes = 0;
-      cut();
+      replica.writeBack.compactLog(cutIndex);
     }
     cutIndex = replica.applied();
     bytes = 0;
-  }
-
-  private void cut() {
-    long to = Math.min(cutIndex, Math.min(replica.log.durable(), replica.writeBack.written()));
-    if (to > replica.log.base()) {
-      replica.log.compactTo(to);
-      replica.metaChanged();
-    }
   }
 }

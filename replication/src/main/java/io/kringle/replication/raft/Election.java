@@ -3,6 +3,7 @@ package io.kringle.replication.raft;
 import io.kringle.common.Timer;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ElectionMessage;
+import io.kringle.replication.messages.ElectionMessage.Ping;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.RecoveryFence;
@@ -67,7 +68,7 @@ public final class Election {
     inbox.on(ElectionMessage.RequestVote.class, this::onRequestVote);
     inbox.on(ElectionMessage.VoteReply.class, this::onVoteReply);
     inbox.on(ElectionMessage.TimeoutNow.class, (from, now) -> onTimeoutNow(now));
-    inbox.on(ElectionMessage.Ping.class, (from, ping) -> onPing(from));
+    inbox.on(Ping.class, (from, ping) -> onPing(from));
     inbox.on(ElectionMessage.NotLeading.class, this::onNotLeading);
   }
 
@@ -114,9 +115,7 @@ public final class Election {
       node.ring.suspect(leader.get());
       leaderLost();
     } else {
-      node.send(
-          leader.get(),
-          new ElectionMessage.Ping(replica.arc, replica.generation(), replica.term()));
+      node.send(leader.get(), new Ping(replica.arc, replica.generation(), replica.term()));
       pingTimer = node.world.after(PING_INTERVAL, () -> ping(count + 1));
     }
   }

@@ -1,7 +1,7 @@
 package io.kringle.replication.raft;
 
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.ElectionMessage;
+import io.kringle.replication.messages.ElectionMessage.TimeoutNow;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,8 +88,7 @@ public final class LeadershipTransfer {
         && next.get().knownCommit == replica.commit()) {
       lease.release();
       replica.node.send(
-          next.get().peer,
-          new ElectionMessage.TimeoutNow(replica.arc, replica.generation(), replica.term()));
+          next.get().peer, new TimeoutNow(replica.arc, replica.generation(), replica.term()));
     }
   }
 }

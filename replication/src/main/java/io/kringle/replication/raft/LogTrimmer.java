@@ -46,7 +46,7 @@ final class LogTrimmer {
     if (entry.changesRecords()) {
       lastData = index;
     }
-    if (entry.isDelete()) {
+    if (entry instanceof Entry.Rows rows && rows.isDelete()) {
       lastDelete = index;
     }
   }
@@ -68,11 +68,7 @@ final class LogTrimmer {
       target = Math.max(target, lastDelete);
     }
     target = Math.min(target, members.map(this::minReplicatedIndex).orElse(Long.MAX_VALUE));
-    target = Math.min(target, Math.min(replica.log.durable(), replica.writeBack.written()));
-    if (target > replica.log.base()) {
-      replica.log.compactTo(target);
-      replica.metaChanged();
-    }
+    replica.writeBack.compactLog(target);
   }
 
   private boolean isBlocked(Quorum members) {

@@ -3,10 +3,11 @@ package io.kringle.replication.raft;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.replication.Epochs;
 import io.kringle.replication.context.Journal;
 import io.kringle.replication.context.ReplicationContext;
-import io.kringle.replication.messages.MemberMessage;
+import io.kringle.replication.messages.MemberMessage.Removed;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
@@ -262,9 +263,7 @@ public final class Replica implements Journal.Writer {
         && !committed.includes(peer)
         && !configuration().includes(peer)) {
       node.send(
-          peer,
-          new MemberMessage.Removed(
-              arc, committed.generation(), term(), splits.all(), Optional.empty()));
+          peer, new Removed(arc, committed.generation(), term(), splits.all(), Optional.empty()));
     }
   }
 
@@ -300,11 +299,9 @@ public final class Replica implements Journal.Writer {
   }
 
   /** Whether no record follows a chunk of a scan. */
-  public boolean isLastChunk(Arc scanned, List<ArcStorage.StoredRecord> chunk) {
+  public boolean isLastChunk(Arc scanned, List<StoredRecord> chunk) {
     return chunk.isEmpty()
-        || node.storage
-            .scan(scanned, Optional.of(ArcStorage.StoredRecord.lastKey(chunk)), 1)
-            .isEmpty();
+        || node.storage.scan(scanned, Optional.of(StoredRecord.lastKey(chunk)), 1).isEmpty();
   }
 
   /** Returns how often the arc may have lost committed changes. */

@@ -48,6 +48,15 @@ final class WriteBack {
     return pendingBatches == 0 ? replica.applied() : written;
   }
 
+  /** Compacts the log up to an index, as far as both its entries and their rows are on disk. */
+  void compactLog(long index) {
+    long to = Math.min(index, Math.min(replica.log.durable(), written()));
+    if (to > replica.log.base()) {
+      replica.log.compactTo(to);
+      replica.metaChanged();
+    }
+  }
+
   /** Makes the next save wait for all applied rows. */
   void checkpoint() {
     written = replica.applied();

@@ -76,11 +76,8 @@ final class AlarmQueue {
       return;
     }
     long now = replica.clock.now();
-    for (int left = MAX_OPEN - open; left > 0; left--) {
-      DueQueue.Due next = due.poll(now).orElse(null);
-      if (next == null) {
-        break;
-      }
+    for (int left = MAX_OPEN - open; left > 0 && due.isDue(now); left--) {
+      DueQueue.Due next = due.removeFirst();
       // After a split, the leader of the other half reports it.
       if (replica.range().contains(Id.ofKey(next.key()))) {
         int repeats = Math.min(next.repeats() + 1, MAX_DOUBLINGS);

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -72,11 +71,14 @@ final class DueQueue {
     }
   }
 
-  /** Removes and returns the first key, if it is due at {@code now}. */
-  Optional<Due> poll(long now) {
-    Optional<Due> first =
-        order.isEmpty() || order.first().at() > now ? Optional.empty() : Optional.of(order.first());
-    first.ifPresent(due -> remove(due.key()));
+  /** Whether the first key is due at {@code now}. */
+  boolean isDue(long now) {
+    return !order.isEmpty() && order.first().at() <= now;
+  }
+
+  Due removeFirst() {
+    Due first = order.first();
+    remove(first.key());
     return first;
   }
 

@@ -43,11 +43,8 @@ final class ExpiryQueue {
       return;
     }
     long now = replica.clock.now();
-    for (int left = BATCH_SIZE - loading; left > 0; left--) {
-      DueQueue.Due next = due.poll(now).orElse(null);
-      if (next == null) {
-        break;
-      }
+    for (int left = BATCH_SIZE - loading; left > 0 && due.isDue(now); left--) {
+      DueQueue.Due next = due.removeFirst();
       Id id = Id.ofKey(next.key());
       loading++;
       leader.inOrder(

@@ -5,9 +5,11 @@ import io.kringle.replication.KeyScan;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Locked;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
+import io.kringle.replication.records.RecordMessage.KeyPage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
@@ -44,12 +46,12 @@ final class KeyPageReader {
   }
 
   /** Returns the page; empty if a record is corrupt. */
-  Optional<RecordMessage.KeyPage> page() {
+  Optional<KeyPage> page() {
     KeyWalk walk = walk(this::list);
     Optional<String> next = walk.run(request.prefix(), request.from());
     return walk.isDamaged()
         ? Optional.empty()
-        : Optional.of(new RecordMessage.KeyPage(found, count, ids.to(), next));
+        : Optional.of(new KeyPage(found, count, ids.to(), next));
   }
 
   /** Reads what {@link #page} will read. */
@@ -110,7 +112,7 @@ final class KeyPageReader {
   }
 
   /** Completes the page with the replies to reads of the {@link #locked} keys. */
-  ClientMessage.Reply complete(RecordMessage.KeyPage page, List<ClientMessage.Reply> replies) {
+  ClientMessage.Reply complete(KeyPage page, List<ClientMessage.Reply> replies) {
     for (int i = 0; i < replies.size(); i++) {
       if (!(replies.get(i) instanceof DataReply.ReadReply record)) {
         return replies.get(i);
@@ -124,8 +126,6 @@ final class KeyPageReader {
     boolean fits =
         found.size() <= 1
             || found.stream().mapToLong(KeyScan.Listed::bytes).sum() <= ReadReplies.MAX_BYTES;
-    return fits
-        ? new RecordMessage.KeyPage(found, count, page.end(), page.next())
-        : new ClientMessage.Locked();
+    return fits ? new KeyPage(found, count, page.end(), page.next()) : new Locked();
   }
 }

@@ -7,6 +7,7 @@ import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.Overlay;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Dropped;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.FieldRanges;
@@ -24,8 +25,11 @@ import java.util.Optional;
 /**
  * One key-value record as the leader's next log entry will find it, for one change within the
  * current call. It turns the new state into rows.
+ *
+ * @param applied the state without the pending changes. Large values may be left out
  */
-public final class ProposedRecord {
+public record ProposedRecord(
+    ArcLeader leader, Id id, String key, Stored row, StoredState state, StoredState applied) {
   /** A value above this size gets a row of its own. */
   static final int MAX_INLINE_BYTES = 4 * 1024;
 
@@ -33,23 +37,6 @@ public final class ProposedRecord {
   private static final int ROW_BYTES = 160;
 
   private static final int OPERATION_BYTES = 64;
-
-  private final ArcLeader leader;
-  private final Id id;
-  private final String key;
-  private final Stored row;
-  private final StoredState state;
-  private final StoredState applied;
-
-  private ProposedRecord(
-      ArcLeader leader, Id id, String key, Stored row, StoredState state, StoredState applied) {
-    this.leader = leader;
-    this.id = id;
-    this.key = key;
-    this.row = row;
-    this.state = state;
-    this.applied = applied;
-  }
 
   /** Reads a record. If it is corrupt, returns empty, and this node steps down. */
   public static Optional<ProposedRecord> read(ArcLeader leader, Id id, String key) {
@@ -79,15 +66,6 @@ public final class ProposedRecord {
     return Optional.of(new ProposedRecord(leader, id, key, row, state.get(), applied.get()));
   }
 
-  public StoredState state() {
-    return state;
-  }
-
-  /** Returns the state without the pending changes. Large values may be left out. */
-  public StoredState applied() {
-    return applied;
-  }
-
   /**
    * Whether a transaction has an intent here. One whose removal is pending still counts, so that
    * the requests that wait for it go first.
@@ -106,9 +84,7 @@ public final class ProposedRecord {
     if (applied.hasEnded(request.op()) || applied.mayForget(request.born())) {
       return Optional.of(new ClientMessage.Forgotten(known));
     }
-    return state.hasEnded(request.op())
-        ? Optional.of(new ClientMessage.Dropped())
-        : Optional.empty();
+    return state.hasEnded(request.op()) ? Optional.of(new Dropped()) : Optional.empty();
   }
 
   /** Returns an upper bound of the size of the record after a write of this size. */
@@ -183,14 +159,12 @@ public final class ProposedRecord {
         }
       }
     }
-    Stored next =
-        valueRow == 0 && stagedRow == 0
-            ? after
-            : new LargeRecord(
-                LargeRecord.withValues(
-                    after, stub(after.value(), valueRow), stub(staged, stagedRow)),
-                valueRow,
-                stagedRow);
+    Stored next = after;
+    if (valueRow != 0 || stagedRow != 0) {
+      StoredState rest =
+          LargeRecord.withValues(after, stub(after.value(), valueRow), stub(staged, stagedRow));
+      next = new LargeRecord(rest, valueRow, stagedRow);
+    }
     overlay.put(id, key, next, flags(after));
   }
 

@@ -28,12 +28,9 @@ public final class ReadReplies {
     this.done = done;
   }
 
-  boolean isEnoughFor(int more) {
-    return bytes + more <= MAX_BYTES;
-  }
-
-  boolean isEmpty() {
-    return found.isEmpty();
+  /** Whether the reply can hold further bytes. It takes its first record in any case. */
+  boolean fits(int more, boolean isFirstOfArc) {
+    return bytes + more <= MAX_BYTES || (isFirstOfArc && found.isEmpty());
   }
 
   void take(ClientMessage.Reply reply) {

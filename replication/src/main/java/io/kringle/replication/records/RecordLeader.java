@@ -40,7 +40,7 @@ public final class RecordLeader implements LeaderDuty {
     this.reader = new RecordReader(leader, this);
     this.expiry = new ExpiryQueue(leader);
     this.alarms = new AlarmQueue(replica, leader.leadership, alarmListener);
-    this.tombstones = new TombstoneCollector(leader);
+    this.tombstones = new TombstoneCollector(replica, leader.overlay);
   }
 
   /** Sets the interceptor of the writes of transactions and updates. */
@@ -91,12 +91,13 @@ public final class RecordLeader implements LeaderDuty {
   void readAttached(RecordMessage.ReadAttached read, Consumer<ClientMessage.Reply> done) {
     Id id = Id.ofKey(read.key());
     ReadQueue.Read request = leader.unlessClosed(reply -> reader.readAttached(id, read, reply));
+    whenLoaded(id, read.key(), () -> leader.confirm(request, done), done);
+  }
+
+  /** Starts a request once the rows of its record are in memory, after the earlier ones. */
+  public void whenLoaded(Id id, String key, Runnable start, Consumer<ClientMessage.Reply> done) {
     leader.inOrder(
-        id,
-        read.key().length(),
-        RecordRows.reads(leader.replica.node.codec, id, read.key()),
-        () -> leader.confirm(request, done),
-        done);
+        id, key.length(), RecordRows.reads(leader.replica.node.codec, id, key), start, done);
   }
 
   void readAll(Map<Integer, String> keys, ReadReplies together) {

@@ -7,12 +7,13 @@ import io.kringle.replication.Reads;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Reply;
-import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.DataReply.ReadReply;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.RecordMessage.AttachedReply;
 import io.kringle.replication.records.RecordMessage.KeyPage;
+import io.kringle.replication.records.RecordMessage.ReadAllReply.At;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class RecordReader {
         id,
         request.key(),
         reply -> {
-          if (reply instanceof DataReply.ReadReply) {
+          if (reply instanceof ReadReply) {
             // In the step of that reply, so the state is the same, and in the cache.
             find(id, request.key(), done)
                 .map(state -> AttachedReply.of(state, request.parts(), replica.clock.now()))
@@ -104,7 +105,7 @@ public final class RecordReader {
     } else if (state.isExpired(replica.clock.now())) {
       expireFirst(List.of(key), reply -> read(id, key, until, isAfterLog, reply), done);
     } else {
-      done.accept(DataReply.ReadReply.of(state.versioned(replica.clock.now())));
+      done.accept(ReadReply.of(state.versioned(replica.clock.now())));
     }
   }
 
@@ -132,7 +133,7 @@ public final class RecordReader {
 
   /** Reads records until the reply is full; {@code keys} maps each reply position to its key. */
   void readAll(Map<Integer, String> keys, ReadReplies replies, Consumer<Reply> done) {
-    List<RecordMessage.ReadAllReply.At> found = new ArrayList<>();
+    List<At> found = new ArrayList<>();
     List<String> expired = new ArrayList<>();
     List<Id> damaged = new ArrayList<>();
     List<Integer> locked = new ArrayList<>();
@@ -149,20 +150,19 @@ public final class RecordReader {
         continue;
       }
       bytes += state.flatMap(StoredState::value).map(Bytes::size).orElse(0);
-      full = !replies.isEnoughFor(bytes) && !(found.isEmpty() && replies.isEmpty());
+      full = !replies.fits(bytes, found.isEmpty());
       if (full) {
         break;
       }
-      state.ifPresentOrElse(
-          record -> {
-            if (record.isExpired(replica.clock.now())) {
-              expired.add(each.getValue());
-            }
-            found.add(
-                new RecordMessage.ReadAllReply.At(
-                    each.getKey(), DataReply.ReadReply.of(record.versioned(replica.clock.now()))));
-          },
-          () -> damaged.add(id));
+      if (state.isEmpty()) {
+        damaged.add(id);
+        continue;
+      }
+      long now = replica.clock.now();
+      if (state.get().isExpired(now)) {
+        expired.add(each.getValue());
+      }
+      found.add(new At(each.getKey(), ReadReply.of(state.get().versioned(now))));
     }
     if (expired.isEmpty()) {
       done.accept(new RecordMessage.ReadAllReply(found, full, locked));

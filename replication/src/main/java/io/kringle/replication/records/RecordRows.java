@@ -123,25 +123,19 @@ public final class RecordRows {
 
   private static StoredRecord join(Codec codec, Source source, StoredRecord row) {
     Id id = row.id();
-    LongFunction<Optional<Bytes>> values =
-        number ->
-            source
-                .scan(
-                    new Arc(id, id.next()),
-                    Optional.of(new RecordKey(id, StorageKeys.ofValue(id, number - 1))),
-                    1)
-                .stream()
-                .filter(next -> next.key().equals(StorageKeys.ofValue(id, number)))
-                .findFirst()
-                .map(StoredRecord::record);
+    LongFunction<RowRead<Stored.Value>> values =
+        number -> {
+          RecordKey before = new RecordKey(id, StorageKeys.ofValue(id, number - 1));
+          Optional<StoredRecord> next =
+              source.scan(new Arc(id, id.next()), Optional.of(before), 1).stream()
+                  .filter(found -> found.key().equals(StorageKeys.ofValue(id, number)))
+                  .findFirst();
+          return RowRead.of(codec, Stored.Value.class, next.map(StoredRecord::record));
+        };
     Bytes sealed =
         RowRead.of(codec, LargeRecord.class, Optional.of(row.record()))
             .value()
-            .flatMap(
-                large ->
-                    join(
-                        large,
-                        number -> RowRead.of(codec, Stored.Value.class, values.apply(number))))
+            .flatMap(large -> join(large, values))
             .map(state -> RecordChecksum.close(codec, state))
             .orElse(Bytes.EMPTY);
     return new StoredRecord(id, row.key(), sealed);

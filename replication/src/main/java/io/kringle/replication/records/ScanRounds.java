@@ -96,15 +96,12 @@ final class ScanRounds {
     unread.removeIf(part -> isWanted.test(part.from()));
     NavigableMap<Id, String> starts = new TreeMap<>();
     due.forEach(part -> starts.put(part.ids().from(), part.from()));
-    ArcWalk.<Integer>over(
-        client,
-        due.stream().map(Part::ids).toList(),
-        (ids, visited) ->
-            request(
-                new Part(ids, Objects.requireNonNull(starts.floorEntry(ids.from())).getValue()),
-                visited,
-                whenFailed),
-        all -> whenEnded.run());
+    ArcWalk.Visitor<Integer> visitor =
+        (ids, visited) -> {
+          String from = Objects.requireNonNull(starts.floorEntry(ids.from())).getValue();
+          request(new Part(ids, from), visited, whenFailed);
+        };
+    ArcWalk.over(client, due.stream().map(Part::ids).toList(), visitor, all -> whenEnded.run());
   }
 
   /** The first failure ends the scan at once, so the walk hears of no further reply. */

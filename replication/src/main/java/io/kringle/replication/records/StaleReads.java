@@ -43,10 +43,8 @@ final class StaleReads {
   /** Reads a key; {@code done} is called once, within the timeout. */
   void read(String key, Duration timeout, Consumer<Result<Versioned>> done) {
     if (inFlight >= MAX_IN_FLIGHT) {
-      client.fail(
-          done,
-          Failure.Kind.OVERLOADED,
-          "too many reads that allow stale data are pending on this node; retry later");
+      String reason = "too many reads that allow stale data are pending on this node; retry later";
+      client.fail(done, Failure.Kind.OVERLOADED, reason);
       return;
     }
     inFlight++;

@@ -1,6 +1,5 @@
 package io.kringle.replication.records;
 
-import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.DecodedRow;
 import io.kringle.replication.arcs.leader.Overlay;
 import io.kringle.replication.arcs.leader.Sweeper;
@@ -16,37 +15,25 @@ import java.util.List;
  * applies that entry, or receives a snapshot without the tombstone. A tombstone must stay while an
  * entry for its key is pending, and while it has a fence, an alarm or an intent.
  */
-final class TombstoneCollector {
+record TombstoneCollector(Replica replica, Overlay overlay) {
   private static final int ROW_BYTES = 32;
-
-  private final Replica replica;
-  private final Overlay overlay;
-
-  TombstoneCollector(ArcLeader leader) {
-    this.replica = leader.replica;
-    this.overlay = leader.overlay;
-  }
 
   /** Proposes to remove the old tombstones among some rows. */
   void collect(List<DecodedRow> rows) {
     long maxAge = Sweeper.gracePeriod(replica.node, replica.node.config.tombstoneAge()).toMillis();
     for (DecodedRow row : rows) {
       if (row.value() instanceof StoredState state
-          && isOld(state, maxAge)
+          && !state.isIndexed()
+          && !state.isPinned()
+          && replica.clock.now() - state.time() >= maxAge
           && overlay.covers(row.id())
           && !overlay.contains(row.key())) {
-        int bytes = ROW_BYTES + FieldRanges.bytes(row.key());
-        overlay.reserve(bytes);
-        overlay.count(bytes);
+        overlay.take(ROW_BYTES + FieldRanges.bytes(row.key()));
+
         overlay.put(row.id(), row.key(), null, 0);
         overlay.mark(overlay.marks().raisedBy(state));
         overlay.freesSpace();
       }
     }
-  }
-
-  private boolean isOld(StoredState state, long maxAgeMillis) {
-    long age = replica.clock.now() - state.time();
-    return !state.isIndexed() && !state.isPinned() && age >= maxAgeMillis;
   }
 }

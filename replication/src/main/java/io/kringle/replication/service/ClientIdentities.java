@@ -14,7 +14,7 @@ import java.util.function.Function;
 public record ClientIdentities(
     Optional<ClientProfile> own, Function<Id, Optional<RingClient.Credential>> credentials) {
   /** The identities on a member of a ring without authentication. */
-  static final ClientIdentities OPEN =
+  public static final ClientIdentities OPEN =
       new ClientIdentities(Optional.empty(), client -> Optional.empty());
 
   /** Describes the client whose request this member is handling. */

@@ -5,7 +5,9 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.KeyScan;
+import io.kringle.replication.LeaderMemory.Account;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -54,8 +56,7 @@ public final class CollectionView {
   /** The size of the uncommitted changes. */
   private long pendingBytes;
 
-  private Supplier<Optional<Failure>> admission = Optional::empty;
-  private Runnable onShrink = () -> {};
+  private Optional<Account> account = Optional.empty();
   private boolean admitsAll;
 
   /** The latest failure that {@link #change} has returned for a lack of space. */
@@ -84,24 +85,15 @@ public final class CollectionView {
     this.guard = guard;
   }
 
-  /** Treats no batch as new data from now on. */
-  void admitAll() {
-    admitsAll = true;
-  }
-
-  /** Sets the source of {@link #memoryRefusal}. */
-  void admitBy(Supplier<Optional<Failure>> refusal) {
-    admission = refusal;
-  }
-
-  /** Sets an action that runs after each commit, which lowers {@link #heapBytes}. */
-  void onShrink(Runnable action) {
-    onShrink = action;
+  /** Counts the changes in an account; with {@code admitsAll}, no batch counts as new data. */
+  void chargeTo(Account budget, boolean admitsAll) {
+    this.account = Optional.of(budget);
+    this.admitsAll = admitsAll;
   }
 
   /** Returns why the collection's state must not grow now; empty if it may. */
   public Optional<Failure> memoryRefusal() {
-    return admission.get();
+    return admitsAll ? Optional.empty() : account.flatMap(own -> own.refusal(tokens.caller()));
   }
 
   /** Estimates the heap of an item that is kept in memory. */
@@ -377,19 +369,18 @@ public final class CollectionView {
           }
         });
     long change = changes + 1;
-    Optional<Failure> refusal =
-        collections.change(
-            collection,
-            new ItemCollections.Change(
-                puts, removed, batch.addsData && !admitsAll, tokens.caller()),
-            isCommitted -> {
-              if (isCommitted) {
-                pendingBytes -= batch.bytes;
-                batch.items.keySet().forEach(key -> settled(key, change));
-                guard.accept(() -> committed(change));
-                onShrink.run();
-              }
-            });
+    Consumer<Boolean> done =
+        isCommitted -> {
+          if (isCommitted) {
+            pendingBytes -= batch.bytes;
+            batch.items.keySet().forEach(key -> settled(key, change));
+            guard.accept(() -> committed(change));
+            // Otherwise committed changes would count until all states are measured again.
+            account.ifPresent(Account::touch);
+          }
+        };
+    Change all = new Change(puts, removed, batch.addsData && !admitsAll, tokens.caller());
+    Optional<Failure> refusal = collections.change(collection, all, done);
     if (refusal.isEmpty()) {
       changes = change;
       pendingBytes += batch.bytes;

@@ -73,13 +73,10 @@ final class Deliveries {
   }
 
   private <R> void submit(Delivery<R> delivery) {
-    windows
-        .computeIfAbsent(delivery.collection(), none -> new Window(WINDOW))
-        .submit(
-            release ->
-                delivery
-                    .sender()
-                    .send(ATTEMPT_TIMEOUT, result -> onResult(delivery, result, release)));
+    Window window = windows.computeIfAbsent(delivery.collection(), none -> new Window(WINDOW));
+    Sender<R> sender = delivery.sender();
+    window.submit(
+        release -> sender.send(ATTEMPT_TIMEOUT, result -> onResult(delivery, result, release)));
   }
 
   private <R> void onResult(Delivery<R> delivery, Result<R> result, Runnable release) {

@@ -117,11 +117,7 @@ public final class ServiceBuilder<S extends ServiceState> {
         Mode.QUERY,
         (state, request, open) -> {
           Result<R> result = handler.apply(state, request);
-          if (result instanceof Result.Ok<R> ok) {
-            open.respondNow(ok.value());
-          } else {
-            open.complete(result);
-          }
+          result.ifOkOrElse(open::respondNow, failure -> open.complete(result));
         });
   }
 
@@ -142,22 +138,20 @@ public final class ServiceBuilder<S extends ServiceState> {
 
   private <Q extends LeaderRequest<R>, R extends Message> ServiceBuilder<S> sync(
       Class<Q> type, Mode mode, BiFunction<S, Q, Result<R>> handler) {
+    BiFunction<S, Q, Result<R>> checked =
+        (state, request) ->
+            state
+                .check(request)
+                .map(Result::<R>failed)
+                .orElseGet(() -> handler.apply(state, request));
     return add(
         type,
         mode,
         (state, context, id, request, answer) -> {
           Supplier<Message> run =
-              () ->
-                  Rejections.toMessage(
-                      state
-                          .check(request)
-                          .map(Result::<R>failed)
-                          .orElseGet(() -> handler.apply(state, type.cast(request))),
-                      context.items());
-          Message result =
-              mode == Mode.COMMAND && id.isPresent()
-                  ? context.receipts.execute(id.get(), run)
-                  : run.get();
+              () -> Rejections.toMessage(checked.apply(state, type.cast(request)), context.items());
+          boolean isOnce = mode == Mode.COMMAND && id.isPresent();
+          Message result = isOnce ? context.receipts.execute(id.get(), run) : run.get();
           context.items().whenCommitted(() -> answer.accept(result));
         });
   }

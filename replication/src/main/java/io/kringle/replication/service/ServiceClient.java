@@ -249,22 +249,19 @@ public final class ServiceClient {
 
     /** Sends the request, and again after each failure of some kinds while it is wanted. */
     void repeat(Duration timeout, Predicate<Failure> isRetried, Consumer<Result<R>> done) {
+      Consumer<Result<R>> again =
+          result -> {
+            if (isWanted.getAsBoolean()) {
+              repeat(timeout, isRetried, done);
+            } else {
+              done.accept(result);
+            }
+          };
       send(
           timeout,
           result -> {
-            if (result instanceof Result.Failed<R> failed
-                && isRetried.test(failed.failure())
-                && isWanted.getAsBoolean()) {
-              host.world()
-                  .after(
-                      PAUSE,
-                      () -> {
-                        if (isWanted.getAsBoolean()) {
-                          repeat(timeout, isRetried, done);
-                        } else {
-                          done.accept(result);
-                        }
-                      });
+            if (result.fold(ok -> false, isRetried::test) && isWanted.getAsBoolean()) {
+              host.world().after(PAUSE, () -> again.accept(result));
             } else {
               done.accept(result);
             }
@@ -279,15 +276,12 @@ public final class ServiceClient {
 
     private void attempt(long deadline, boolean wasHeld, Consumer<Result<R>> done) {
       Duration left = Duration.ofNanos(Math.max(1, deadline - host.world().now()));
+      Consumer<Failure> failed = failure -> onFailure(failure, deadline, wasHeld, done);
       Consumer<Result<Message>> receiver =
-          result -> {
-            Result<R> typed = result.then(response -> ResponseTypes.cast(request, response));
-            if (typed instanceof Result.Failed<R> failed) {
-              onFailure(failed.failure(), deadline, wasHeld, done);
-            } else {
-              done.accept(typed);
-            }
-          };
+          result ->
+              result
+                  .then(response -> ResponseTypes.cast(request, response))
+                  .ifOkOrElse(response -> done.accept(Result.ok(response)), failed);
       host.collections.request(
           collection, request, new RequestOptions(left, id, mode == Mode.LONG_POLL), receiver);
     }

@@ -23,11 +23,6 @@ public final class ServiceHost {
   final ItemCollections collections;
   final Map<CollectionKind, ServiceClient> clients = new HashMap<>();
 
-  /** Creates a host without services, on a member of a ring without authentication. */
-  public ServiceHost(World world, Codec codec, RingView ring, ItemCollections collections) {
-    this(world, codec, ring, collections, ClientIdentities.OPEN);
-  }
-
   /** Creates a host without services. */
   public ServiceHost(
       World world,

@@ -3,6 +3,7 @@ package io.kringle.replication.service;
 import io.kringle.common.Async;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.requests.ArcWalk;
+import io.kringle.replication.requests.ArcWalk.Piece;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
@@ -117,9 +118,7 @@ public final class Shards {
           int last = Math.floorMod(at(rest.to()) - 1, count());
           visitor
               .visit(first, last)
-              .map(
-                  end ->
-                      new ArcWalk.Piece<>(range(first, Math.max(first, Math.min(end, last))), end))
+              .map(end -> new Piece<>(range(first, Math.max(first, Math.min(end, last))), end))
               .start(visited);
         };
     return done -> ArcWalk.over(ranges, ofShards, result -> done.accept(result.map(List::size)));

@@ -171,13 +171,7 @@ final class StateCache<S extends ServiceState> {
     }
     Loaded loaded = new Loaded(state, context);
     all.put(collection, loaded);
-    // Otherwise committed changes would count until all states are measured again.
-    context.items().onShrink(loaded.account::touch);
-    if (definition.admitsAll) {
-      context.items().admitAll();
-    } else {
-      context.items().admitBy(() -> loaded.account.refusal(context.tokens().caller()));
-    }
+    context.items().chargeTo(loaded.account, definition.admitsAll);
     if (storesOwners) {
       context.receipts.owner =
           Optional.of(new CollectionOwner(context.items(), loaded.account::chargeTo));

@@ -9,19 +9,7 @@ import java.util.Optional;
  * Reads a replicated service's committed items at the leader, even if the service has failed,
  * without decoding them in advance.
  */
-public final class StoredItems {
-  private final ServiceHost host;
-  private final Id id;
-
-  StoredItems(ServiceHost host, Id id) {
-    this.host = host;
-    this.id = id;
-  }
-
-  /** Returns the id of the collection. */
-  public Id id() {
-    return id;
-  }
+public record StoredItems(ServiceHost host, Id id) {
 
   public Optional<EncodedItem> get(String key) {
     return host.collections.item(id, key).map(value -> new EncodedItem(key, value, host.codec()));

@@ -11,8 +11,9 @@ import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.WriteOutcome.Written;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Located;
 import io.kringle.replication.messages.stored.FieldRanges;
-import io.kringle.replication.records.RecordWrites;
+import io.kringle.replication.records.RecordMessage.WriteRequest;
 import io.kringle.replication.requests.LeaderCache;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.replication.transactions.TransactionMessage.AtomicReply;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -46,7 +48,7 @@ final class AtomicCommit {
   /** An upper bound of a write or a read without its keys and value. */
   private static final int ENVELOPE_BYTES = 512;
 
-  private final Requests requests;
+  private final IntentRequests requests;
   private final long id;
   private final long turn;
   private final Duration timeout;
@@ -59,16 +61,6 @@ final class AtomicCommit {
   /** The keys that may have an intent of this transaction. */
   private final List<String> prepared = new ArrayList<>();
 
-  /** The means by which a commit reaches the leaders. */
-  record Requests(
-      OperationClient client, RecordWrites writes, IntentRequests intents, Validator validator) {}
-
-  /** Reports whether all records are unchanged and without intents. */
-  interface Validator {
-    void validate(
-        List<Observation> reads, long turn, Duration timeout, Consumer<Result<Boolean>> done);
-  }
-
   /**
    * The writes to commit, and the reads to validate.
    *
@@ -78,7 +70,7 @@ final class AtomicCommit {
 
   /** {@code finished} runs when the coordinator has nothing left to do. */
   AtomicCommit(
-      Requests requests,
+      IntentRequests requests,
       Plan plan,
       Duration timeout,
       Consumer<Result<Optional<List<Written>>>> done,
@@ -100,18 +92,10 @@ final class AtomicCommit {
       begin(known.get().arc());
       return;
     }
-    requests
-        .client()
-        .call(
-            first,
-            new ClientMessage.Locate(first, Optional.empty()),
-            timeout,
-            ClientMessage.Located.class,
-            ClientMessage.Located::status,
-            result ->
-                result.ifOkOrElse(
-                    status -> begin(status.arc()),
-                    failure -> proceed(Result.failed(failure), () -> {})));
+    ClientMessage locate = new ClientMessage.Locate(first, Optional.empty());
+    Consumer<Failure> abort = failure -> proceed(Result.failed(failure), () -> {});
+    Consumer<Result<Arc>> next = arc -> arc.ifOkOrElse(this::begin, abort);
+    requests.client().call(first, locate, timeout, Located.class, at -> at.status().arc(), next);
   }
 
   private void begin(Arc arc) {
@@ -144,30 +128,19 @@ final class AtomicCommit {
   }
 
   private static long bytes(Write write) {
-    return ENVELOPE_BYTES + FieldRanges.bytes(write);
+    return (long) ENVELOPE_BYTES + FieldRanges.bytes(write);
   }
 
   private void commitAtOnce() {
-    List<Validate> reads =
-        onlyRead.stream()
-            .map(read -> new Validate(read.key(), read.record().version(), read.index(), turn))
-            .toList();
+    List<Validate> reads = onlyRead.stream().map(read -> Validate.of(read, turn)).toList();
     writeAtomically(
         writes,
         reads,
         result -> {
-          if (result.fold(reply -> reply.verdict() == Verdict.SCATTERED, failure -> false)) {
-            prepareSeparately();
-            return;
-          }
           done.accept(
               result.fold(
                   reply -> Result.ok(Optional.of(reply.outcomes()).filter(all -> !all.isEmpty())),
-                  failure ->
-                      Result.failed(
-                          isInDoubt(failure)
-                              ? Failure.of(Failure.Kind.OUTCOME_UNKNOWN, failure.message())
-                              : failure)));
+                  failure -> Result.failed(isInDoubt(failure) ? unknown(failure) : failure)));
           finished.run();
         });
   }
@@ -178,10 +151,6 @@ final class AtomicCommit {
         near,
         List.of(),
         result -> {
-          if (result.fold(reply -> reply.verdict() == Verdict.SCATTERED, failure -> false)) {
-            prepareSeparately();
-            return;
-          }
           if (result.fold(reply -> reply.verdict() == Verdict.WRITTEN, AtomicCommit::isInDoubt)) {
             near.forEach(write -> prepared.add(write.key()));
           }
@@ -195,21 +164,27 @@ final class AtomicCommit {
         });
   }
 
-  /** Yields one outcome for each write if all were made, and otherwise none. */
+  /**
+   * Yields one outcome for each write if all were made, and otherwise none. Scattered writes yield
+   * nothing, and are prepared separately.
+   */
   private void writeAtomically(
       List<Write> some, List<Validate> reads, Consumer<Result<AtomicReply>> answered) {
-    requests
-        .writes()
-        .sendWithin(
-            some.get(0),
-            turn,
-            first -> new WriteAtomically(first, some.subList(1, some.size()), reads),
-            timeout,
-            result ->
-                answered.accept(
-                    result
-                        .then(reply -> OperationClient.as(AtomicReply.class, same -> same, reply))
-                        .then(reply -> checked(reply, some.size()))));
+    Consumer<Result<ClientMessage.Reply>> onReply =
+        result -> {
+          Result<AtomicReply> atomic =
+              result
+                  .then(reply -> OperationClient.as(AtomicReply.class, same -> same, reply))
+                  .then(reply -> checked(reply, some.size()));
+          if (atomic.fold(reply -> reply.verdict() == Verdict.SCATTERED, failure -> false)) {
+            prepareSeparately();
+          } else {
+            answered.accept(atomic);
+          }
+        };
+    Function<WriteRequest, WriteAtomically> request =
+        first -> new WriteAtomically(first, some.subList(1, some.size()), reads);
+    requests.writes().sendWithin(some.get(0), turn, request::apply, timeout, onReply);
   }
 
   private Result<AtomicReply> checked(AtomicReply reply, int count) {
@@ -248,23 +223,19 @@ final class AtomicCommit {
   }
 
   private void prepare(List<Write> some, Runnable next) {
-    requests
-        .writes()
-        .sendAll(
-            some,
-            turn,
-            timeout,
-            results -> {
-              List<Result<Boolean>> passed = new ArrayList<>();
-              for (int i = 0; i < some.size(); i++) {
-                String key = some.get(i).key();
-                if (results.get(i).fold(Written.class::isInstance, AtomicCommit::isInDoubt)) {
-                  prepared.add(key);
-                }
-                passed.add(results.get(i).then(outcome -> onPrepared(key, outcome)));
-              }
-              proceed(Result.all(passed).map(all -> !all.contains(false)), next);
-            });
+    Consumer<List<Result<WriteOutcome>>> onResults =
+        results -> {
+          List<Result<Boolean>> passed = new ArrayList<>();
+          for (int i = 0; i < some.size(); i++) {
+            String key = some.get(i).key();
+            if (results.get(i).fold(Written.class::isInstance, AtomicCommit::isInDoubt)) {
+              prepared.add(key);
+            }
+            passed.add(results.get(i).then(outcome -> onPrepared(key, outcome)));
+          }
+          proceed(Result.all(passed).map(all -> !all.contains(false)), next);
+        };
+    requests.writes().sendAll(some, turn, timeout, onResults);
   }
 
   private Result<Boolean> onPrepared(String key, WriteOutcome outcome) {
@@ -284,33 +255,30 @@ final class AtomicCommit {
   }
 
   private void validate() {
-    requests.validator().validate(onlyRead, turn, timeout, valid -> proceed(valid, this::commit));
+    requests.validate(onlyRead, turn, timeout, valid -> proceed(valid, this::commit));
   }
 
   /** No other key depends on a sole intent, so applying it commits it. */
   private void commit() {
     Step step = writes.size() == 1 ? Step.APPLY : Step.COMMIT;
-    requests
-        .intents()
-        .settle(
-            primary(),
-            id,
-            step,
-            timeout,
-            result -> {
-              if (result instanceof Result.Failed<Boolean> failed && isInDoubt(failed.failure())) {
-                done.accept(
-                    Result.failed(Failure.Kind.OUTCOME_UNKNOWN, failed.failure().message()));
-                finished.run();
-              } else {
-                proceed(result, this::committed);
-              }
-            });
+    requests.settle(
+        primary(),
+        id,
+        step,
+        timeout,
+        result -> {
+          if (result instanceof Result.Failed<Boolean> failed && isInDoubt(failed.failure())) {
+            done.accept(Result.failed(unknown(failed.failure())));
+            finished.run();
+          } else {
+            proceed(result, this::committed);
+          }
+        });
   }
 
   private void committed() {
     if (writes.size() > 1) {
-      requests.intents().finish(id, primary(), others(), applied -> finished.run());
+      requests.finish(id, primary(), others(), applied -> finished.run());
     }
     done.accept(
         Result.ok(Optional.of(writes.stream().map(Write::key).map(outcomes::get).toList())));
@@ -325,7 +293,7 @@ final class AtomicCommit {
       next.run();
       return;
     }
-    requests.intents().settleAll(prepared, id, Step.ABORT, aborted -> finished.run());
+    requests.settleAll(prepared, id, Step.ABORT, aborted -> finished.run());
     done.accept(
         phase.fold(
             conflict -> Result.ok(Optional.empty()), failure -> Result.failed(certain(failure))));
@@ -333,6 +301,10 @@ final class AtomicCommit {
 
   private static boolean isInDoubt(Failure failure) {
     return failure.kind() == Failure.Kind.OUTCOME_UNKNOWN || failure.kind() == Failure.Kind.REFUSED;
+  }
+
+  private static Failure unknown(Failure failure) {
+    return Failure.of(Failure.Kind.OUTCOME_UNKNOWN, failure.message());
   }
 
   private static Failure certain(Failure failure) {

@@ -8,11 +8,13 @@ import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.WriteOutcome.Written;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.Overlay;
-import io.kringle.replication.arcs.leader.Proposals;
+import io.kringle.replication.arcs.leader.Proposals.Demand;
+import io.kringle.replication.arcs.leader.Proposals.Operation;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.HeldRequests;
 import io.kringle.replication.records.ProposedRecord;
@@ -28,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -36,29 +37,13 @@ import java.util.stream.Stream;
  * entry or none. The first key remembers a refusal too, or a late copy of the request could succeed
  * after its sender has given up.
  */
-final class AtomicWriter {
+record AtomicWriter(ArcLeader leader, RecordLeader records, KnownIntents intents, KeyTurns turns) {
   /** What a request keeps in memory for each key, beside its text. */
   private static final int KEY_BYTES = 128;
 
-  private final ArcLeader leader;
-  private final Replica replica;
-  private final Overlay overlay;
-  private final RecordLeader records;
-  private final KnownIntents intents;
-  private final KeyTurns turns;
-
-  AtomicWriter(ArcLeader leader, RecordLeader records, KnownIntents intents, KeyTurns turns) {
-    this.leader = leader;
-    this.replica = leader.replica;
-    this.overlay = leader.overlay;
-    this.records = records;
-    this.intents = intents;
-    this.turns = turns;
-  }
-
   void write(WriteAtomically request, String token, Consumer<Reply> done) {
     if (!request.isWellFormed()) {
-      done.accept(new AtomicReply(Verdict.SCATTERED, List.of(), replica.known()));
+      done.accept(new AtomicReply(Verdict.SCATTERED, List.of(), leader.replica.known()));
       return;
     }
     Attempt attempt = new Attempt(request, token, done);
@@ -66,6 +51,8 @@ final class AtomicWriter {
   }
 
   private final class Attempt {
+    private final Replica replica = leader.replica;
+    private final Overlay overlay = leader.overlay;
     private final WriteAtomically request;
     private final RecordMessage.WriteRequest first;
     private final List<Write> writes;
@@ -77,7 +64,7 @@ final class AtomicWriter {
     private final String token;
     private final Consumer<Reply> done;
     private final int bytes;
-    private final Proposals.Demand demand;
+    private final Demand demand;
     private final long until = replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS;
     private final List<ProposedRecord> found = new ArrayList<>();
     private long entryBytes;
@@ -97,9 +84,7 @@ final class AtomicWriter {
           writes.stream().mapToInt(FieldRanges::bytes).sum()
               + keys.stream().mapToInt(key -> KEY_BYTES + key.length()).sum();
       this.demand =
-          writes.stream().anyMatch(write -> write.value().isPresent())
-              ? Proposals.Demand.DATA
-              : Proposals.Demand.NONE;
+          writes.stream().anyMatch(write -> write.value().isPresent()) ? Demand.DATA : Demand.NONE;
     }
 
     void dryRun(StorageReader reader) {
@@ -114,8 +99,7 @@ final class AtomicWriter {
     }
 
     private void propose() {
-      Proposals.Operation op =
-          new Proposals.Operation(first.op(), WriteAtomically.class, ids.get(0));
+      Operation op = new Operation(first.op(), WriteAtomically.class, ids.get(0));
       if (leader.proposals.takeOver(op, done)) {
         return;
       }
@@ -158,17 +142,13 @@ final class AtomicWriter {
       if (!(earlier.outcome() instanceof Written)) {
         return new AtomicReply(Verdict.CONFLICT, List.of(), earlier.applied());
       }
-      List<Written> outcomes =
-          IntStream.range(0, writes.size())
-              .filter(i -> replica.range().contains(ids.get(i)))
-              .mapToObj(
-                  i ->
-                      RecordRows.read(replica, ids.get(i), keys.get(i))
-                          .flatMap(state -> state.outcomeOf(first.op())))
-              .flatMap(Optional::stream)
-              .filter(Written.class::isInstance)
-              .map(Written.class::cast)
-              .toList();
+      List<Written> outcomes = new ArrayList<>();
+      for (int i = 0; i < writes.size() && replica.range().contains(ids.get(i)); i++) {
+        Optional<StoredState> state = RecordRows.read(replica, ids.get(i), keys.get(i));
+        if (state.flatMap(it -> it.outcomeOf(first.op())).orElse(null) instanceof Written written) {
+          outcomes.add(written);
+        }
+      }
       return new AtomicReply(
           Verdict.WRITTEN,
           outcomes.size() == writes.size() ? outcomes : List.of(),
@@ -200,7 +180,7 @@ final class AtomicWriter {
       return false;
     }
 
-    private void decide(Proposals.Operation op) {
+    private void decide(Operation op) {
       long now = replica.clock.now();
       List<Written> outcomes = new ArrayList<>();
       Verdict verdict = judge(now, outcomes);

@@ -96,7 +96,8 @@ final class KeyTurns {
   private void grant(String key, Request request) {
     remove(key);
     if (turns.size() < MAX_TURNS) {
-      Timer timeout = world.after(Duration.ofMillis(request.turn().millis()), () -> passOn(key));
+      Timer timeout =
+          world.after(Duration.ofMillis(request.turn().millis()), () -> passOn(key, List.of()));
       turns.put(
           key, new Granted(request.turn(), request.isUpdate(), ++grants, world.now(), timeout));
       onChange.accept(true);
@@ -156,12 +157,8 @@ final class KeyTurns {
   /** Ends a turn, if it is the current one. */
   void release(String key, long turn) {
     if (turn != 0 && isHeldBy(key, turn)) {
-      passOn(key);
+      passOn(key, List.of());
     }
-  }
-
-  private void passOn(String key) {
-    passOn(key, List.of());
   }
 
   private void passOn(String key, List<Request> newcomers) {

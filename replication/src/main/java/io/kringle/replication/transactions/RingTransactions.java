@@ -1,7 +1,6 @@
 package io.kringle.replication.transactions;
 
 import io.kringle.WriteCondition;
-import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.Transactions;
@@ -31,7 +30,7 @@ public final class RingTransactions implements Transactions {
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(1);
 
   private final OperationClient client;
-  private final AtomicCommit.Requests requests;
+  private final IntentRequests requests;
   private final KnownIntents intents;
   private final Tickets tickets = new Tickets();
   private final IntentRecovery recovery;
@@ -41,10 +40,8 @@ public final class RingTransactions implements Transactions {
   public RingTransactions(OperationClient client, RecordWrites writes) {
     this.client = client;
     this.intents = new KnownIntents(client.node.world);
-    this.requests =
-        new AtomicCommit.Requests(client, writes, new IntentRequests(writes), this::validate);
-    this.recovery =
-        new IntentRecovery(client.node, client.server.groups, intents, requests.intents());
+    this.requests = new IntentRequests(client, writes);
+    this.recovery = new IntentRecovery(client.node, client.server.groups, intents, requests);
   }
 
   /** Registers the leader and the requests, after those of records. */
@@ -116,18 +113,13 @@ public final class RingTransactions implements Transactions {
     if (writes.isEmpty()) {
       commitReads(reads, turn, timeout, done);
     } else if (writes.size() == 1 && onlyRead.isEmpty()) {
+      Write only = conditional.get(0);
       requests
           .writes()
-          .send(
-              conditional.get(0),
-              turn,
-              timeout,
-              result -> done.accept(result.map(RingTransactions::alone)));
+          .send(only, turn, timeout, it -> done.accept(it.map(RingTransactions::alone)));
     } else if (commits >= MAX_COMMITS) {
-      client.fail(
-          done,
-          Failure.Kind.OVERLOADED,
-          MAX_COMMITS + " transactions are already committing; retry later");
+      String reason = " transactions are already committing; retry later";
+      client.fail(done, Failure.Kind.OVERLOADED, MAX_COMMITS + reason);
     } else {
       commits++;
       long id = client.node.world.random().nextLong();
@@ -152,7 +144,7 @@ public final class RingTransactions implements Transactions {
       reads.forEach(read -> release(read.key(), turn));
       client.later(done, Result.ok(committed));
     } else {
-      validate(
+      requests.validate(
           reads,
           turn,
           timeout,
@@ -160,26 +152,10 @@ public final class RingTransactions implements Transactions {
     }
   }
 
-  private void validate(
-      List<Observation> reads, long turn, Duration timeout, Consumer<Result<Boolean>> done) {
-    Callbacks.<Observation, Result<Boolean>>gather(
-        reads,
-        (read, checked) ->
-            client.call(
-                Id.ofKey(read.key()),
-                new TransactionMessage.Validate(
-                    read.key(), read.record().version(), read.index(), turn),
-                timeout,
-                TransactionMessage.Validated.class,
-                TransactionMessage.Validated::isUnchanged,
-                checked),
-        results -> done.accept(Result.all(results).map(all -> !all.contains(false))));
-  }
-
   @Override
   public void release(String key, long turn) {
     if (turn != 0) {
-      validate(
+      requests.validate(
           List.of(new Observation(key, Versioned.NEVER, 0)), turn, RELEASE_TIMEOUT, ignored -> {});
     }
   }

@@ -1,7 +1,7 @@
 package io.kringle.replication.transactions;
 
 import io.kringle.common.BackOff;
-import io.kringle.replication.Edit;
+import io.kringle.replication.Edit.Prepare;
 import io.kringle.replication.Transactions.TurnRequest;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.WriteOutcome;
@@ -19,8 +19,6 @@ import io.kringle.replication.records.HeldRequests;
 import io.kringle.replication.records.RecordInterceptor;
 import io.kringle.replication.records.RecordLeader;
 import io.kringle.replication.records.RecordMessage;
-import io.kringle.replication.records.RecordReader;
-import io.kringle.replication.records.RecordRows;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +41,6 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
   private final ArcLeader leader;
   private final Replica replica;
   private final RecordLeader records;
-  private final RecordReader reader;
   private final KnownIntents intents;
   private final Tickets tickets;
   private final KeyTurns turns;
@@ -53,7 +50,6 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
     this.records = leader.duty(RecordLeader.class);
     this.leader = leader;
     this.replica = leader.replica;
-    this.reader = records.reader;
     this.intents = intents;
     this.tickets = tickets;
     this.turns = new KeyTurns(replica.node.world, replica.node.callers, records::interceptAll);
@@ -68,20 +64,14 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
     boolean hasTurn = request.turn().isPresent();
     request.turn().ifPresent(turn -> tickets.requested(turn.ticket()));
     ReadQueue.Read read = leader.unlessClosed(reply -> read(id, key, until, hasTurn, reply));
+    Runnable granted = () -> read.answer(done);
+    Consumer<TurnRequest> acquire =
+        turn ->
+            turns.acquire(
+                key, new KeyTurns.Request(turn, false, key.length(), until, granted, done));
     Runnable start =
-        hasTurn
-            ? () ->
-                turns.acquire(
-                    key,
-                    new KeyTurns.Request(
-                        request.turn().get(),
-                        false,
-                        key.length(),
-                        until,
-                        () -> read.answer(done),
-                        done))
-            : () -> leader.confirm(read, done);
-    leader.inOrder(id, key.length(), RecordRows.reads(replica.node.codec, id, key), start, done);
+        () -> request.turn().ifPresentOrElse(acquire, () -> leader.confirm(read, done));
+    records.whenLoaded(id, key, start, done);
   }
 
   /** With a turn, the read sees all writes that were admitted before. */
@@ -93,9 +83,9 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
                     ? new TransactionMessage.Observed(record, replica.known(), tickets.last())
                     : reply);
     if (hasTurn) {
-      reader.readAfterLog(id, key, until, stamped);
+      records.reader.readAfterLog(id, key, until, stamped);
     } else {
-      reader.read(id, key, until, stamped);
+      records.reader.read(id, key, until, stamped);
     }
   }
 
@@ -108,16 +98,12 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
           turns.release(key, request.turn());
           done.accept(reply);
         };
-    leader.inOrder(
-        id,
-        key.length(),
-        RecordRows.reads(replica.node.codec, id, key),
-        () -> leader.confirm(check, endTurn),
-        done);
+    records.whenLoaded(id, key, () -> leader.confirm(check, endTurn), done);
   }
 
   private void check(Id id, TransactionMessage.Validate request, Consumer<Reply> done) {
-    reader
+    records
+        .reader
         .find(id, request.key(), done)
         .map(state -> request.holds(state, replica.clock.now()))
         .ifPresent(isUnchanged -> done.accept(new TransactionMessage.Validated(isUnchanged)));
@@ -127,8 +113,7 @@ final class TransactionLeader implements LeaderDuty, RecordInterceptor {
   public boolean intercepts(Attempt write) {
     RecordMessage.WriteRequest request = write.request();
 
-    if (request.write().is(Edit.Prepare.class)
-        && turns.isTakenByOther(request.key(), request.turn())) {
+    if (request.write().is(Prepare.class) && turns.isTakenByOther(request.key(), request.turn())) {
       write.contended();
       return true;
     }

@@ -62,6 +62,10 @@ public sealed interface TransactionMessage extends ClientMessage {
       FieldRanges.require(FieldRanges.validateKey(key));
     }
 
+    static Validate of(Transactions.Observation read, long turn) {
+      return new Validate(read.key(), read.record().version(), read.index(), turn);
+    }
+
     /**
      * Checks a record at the arc's time. A key without a version may have had a value meanwhile,
      * whose tombstone is already collected.

@@ -2,7 +2,6 @@ package io.kringle.replication.watches;
 
 import io.kringle.common.Callbacks;
 import io.kringle.common.Result;
-import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.requests.ArcWalk;
 import io.kringle.replication.requests.ArcWalk.Piece;
@@ -24,7 +23,7 @@ import java.util.function.Consumer;
  * Gathers the lists of recently changed keys for one part of the ring: from its four quarters, or,
  * if the part has few nodes, from its Raft leaders. It keeps nothing between two rounds.
  */
-final class HintCollector {
+record HintCollector(OperationClient client) {
   /** The time that a round waits for a silent node. */
   static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -38,20 +37,12 @@ final class HintCollector {
   private static final int MAX_REPORT_BYTES = 768 << 10;
   private static final int GAP_BYTES = 56;
 
-  private final ReplicationContext node;
-  private final OperationClient client;
-
-  HintCollector(OperationClient client) {
-    this.node = client.node;
-    this.client = client;
-  }
-
   void collect(Collect request, Consumer<Report> done) {
     Cell cell = request.cell();
     Duration timeout = Duration.ofMillis(Math.min(request.timeoutMillis(), TIMEOUT.toMillis()));
     Consumer<List<Report>> join = parts -> done.accept(joined(cell.arc(), parts));
     if (cell.depth() == Cell.MAX_DEPTH || timeout.compareTo(MIN_TIMEOUT) < 0 || isSmall(cell)) {
-      long deadline = node.deadline(timeout);
+      long deadline = client.node.deadline(timeout);
       ArcWalk.<Report>over(
           client,
           List.of(cell.arc()),
@@ -68,14 +59,14 @@ final class HintCollector {
   }
 
   private boolean isSmall(Cell cell) {
-    LeafSet leaves = node.ring.leafSet();
+    LeafSet leaves = client.node.ring.leafSet();
     Arc arc = cell.arc();
     return (leaves.isWholeRing() || (leaves.covers(arc.from()) && leaves.covers(arc.to())))
         && leaves.peers().stream().filter(leaf -> arc.contains(leaf.id())).count() < MAX_NODES;
   }
 
   private void ask(Cell child, Collect request, Duration timeout, Consumer<Report> done) {
-    node.routing.ask(
+    client.node.routing.ask(
         child.centre(),
         new Collect(
             child, request.prefixes(), request.isSurvey(), timeout.minus(MARGIN).toMillis()),

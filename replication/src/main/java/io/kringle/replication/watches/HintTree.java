@@ -3,7 +3,6 @@ package io.kringle.replication.watches;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.arcs.RaftGroups;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.Entry;
@@ -61,7 +60,6 @@ public final class HintTree {
 
   private final ReplicationContext node;
   private final OperationServer server;
-  private final RaftGroups groups;
   private final ChangeHistory history;
   private final HintCollector collector;
   private final Map<Cell, HintRelay> relays = new LinkedHashMap<>();
@@ -73,7 +71,6 @@ public final class HintTree {
     this.server = client.server;
     this.history = new ChangeHistory(client.node.world);
     this.node = client.node;
-    this.groups = server.groups;
     this.collector = new HintCollector(client);
   }
 
@@ -81,7 +78,7 @@ public final class HintTree {
   public void register() {
     node.onRowsApplied(this::applied);
     node.onDataReplaced(history::interrupt);
-    groups.subjects.addDuty(leader -> new WatchLeader(leader, history));
+    server.groups.subjects.addDuty(leader -> new WatchLeader(leader, history));
     server.onLeader(WatchRequest.class, WatchRequest::at, WatchLeader.class, WatchLeader::watch);
     server.onLeader(CollectArc.class, CollectArc::at, WatchLeader.class, WatchLeader::report);
   }
@@ -132,10 +129,9 @@ public final class HintTree {
         Raise.class,
         (delivery, push, to) -> {
           to.reply(new Noted());
-          push.cell()
-              .parent()
-              .ifPresentOrElse(
-                  parent -> raise(parent, push.hints()), () -> push(Cell.ROOT, push.hints()));
+          Optional<Cell> parent = push.cell().parent();
+          parent.ifPresentOrElse(
+              up -> raise(up, push.hints()), () -> push(Cell.ROOT, push.hints()));
         });
   }
 
@@ -237,7 +233,8 @@ public final class HintTree {
 
   private ClientMessage.Reply recall(Recall request) {
     Arc arc = request.arc();
-    return groups
+    return server
+        .groups
         .at(arc.from())
         .map(group -> group.replica)
         .filter(here -> isIntact(here) && here.range().covers(arc))
@@ -256,7 +253,7 @@ public final class HintTree {
     history.expire();
     if (node.world.now() - markedAt >= MARK_INTERVAL_NANOS) {
       markedAt = node.world.now();
-      groups.all().stream()
+      server.groups.all().stream()
           .map(group -> group.replica)
           .filter(HintTree::isIntact)
           .forEach(here -> history.mark(here.range(), here.known()));

@@ -376,17 +376,15 @@ final class OpenWatch implements Watch {
   }
 
   private void take(WatchRange range, Sent sent, WatchReply reply) {
-    range
-        .took(reply, sent.clock())
-        .ifPresent(
-            rest -> {
-              ranges.track(rest);
-              if (rest.isConfirmed()) {
-                pollInTurn(rest);
-              } else {
-                poll(rest);
-              }
-            });
+    WatchRange rest = range.took(reply, sent.clock()).orElse(null);
+    if (rest != null) {
+      ranges.track(rest);
+      if (rest.isConfirmed()) {
+        pollInTurn(rest);
+      } else {
+        poll(rest);
+      }
+    }
     ranges.track(range);
     pollUnconfirmed();
     List<WatchEvent> events = new ArrayList<>();

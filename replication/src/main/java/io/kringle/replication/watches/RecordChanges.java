@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 
 /**
  * Finds the records that changed after a Raft log index, for watchers. Every record stores the
@@ -257,16 +258,12 @@ final class RecordChanges {
   private Optional<WatchReply> walkByKey(Arc arc, WatchRequest request) {
     long target = request.target() == 0 ? replica.known() : request.target();
     List<WatchMessage.Change> changes = new ArrayList<>();
-    KeyWalk walk =
-        new KeyWalk(
-            replica,
-            arc,
-            MAX_KEYS,
-            request.values(),
-            (key, state) ->
-                position(state) <= target
-                    && isNews(request, state)
-                    && changes.add(change(key, state, request)));
+    BiPredicate<String, StoredState> take =
+        (key, state) ->
+            position(state) <= target
+                && isNews(request, state)
+                && changes.add(change(key, state, request));
+    KeyWalk walk = new KeyWalk(replica, arc, MAX_KEYS, request.values(), take);
     Optional<String> next = walk.run(request.text(), request.fromKey());
     boolean all = request.target() == 0 && next.isEmpty();
     return walk.isDamaged()
@@ -281,13 +278,10 @@ final class RecordChanges {
   }
 
   private static WatchMessage.Change change(String key, StoredState state, WatchRequest request) {
+    Optional<Intent> reported = state.intent().filter(intent -> request.isInvalidation());
     return new WatchMessage.Change(
         key,
-        state
-            .intent()
-            .filter(intent -> request.isInvalidation())
-            .map(Intent::version)
-            .orElse(state.version()),
+        reported.map(Intent::version).orElse(state.version()),
         state.value().isPresent(),
         state.value().filter(value -> request.values()),
         state.contentType().filter(type -> request.values()));

@@ -8,7 +8,6 @@ import io.kringle.common.Result;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
-import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.requests.OperationClient;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -24,7 +23,6 @@ public final class WatchClient {
   public static final int MAX_WATCHES = 1_024;
   public static final int MAX_PREFIXES = 64;
 
-  private final ReplicationContext node;
   private final OperationClient client;
   private final HintTree tree;
   private final WatchMemory memory;
@@ -37,11 +35,10 @@ public final class WatchClient {
   private boolean isAsking;
 
   public WatchClient(OperationClient client, HintTree tree) {
-    this.node = client.node;
     this.client = client;
     this.tree = tree;
-    this.memory = new WatchMemory(HeapShares.WATCHES.of(node.world.maxHeapBytes()));
-    this.renewal = new Alarm(node.world, this::renew);
+    this.memory = new WatchMemory(HeapShares.WATCHES.of(client.node.world.maxHeapBytes()));
+    this.renewal = new Alarm(client.node.world, this::renew);
     tree.onHints(hints -> List.copyOf(open).forEach(watch -> watch.onHints(hints)));
   }
 
@@ -97,7 +94,7 @@ public final class WatchClient {
     isAsking = false;
     long delay = 2 * HintRelay.MIN_REUSE.toNanos();
     if (result instanceof Result.Ok<TimedReport> ok) {
-      long due = ok.value().asOf() + HintRelay.PERIOD.toNanos() - node.world.clock();
+      long due = ok.value().asOf() + HintRelay.PERIOD.toNanos() - client.node.world.clock();
       delay = Math.max(HintRelay.MIN_REUSE.toNanos(), due);
     }
     for (OpenWatch watch : List.copyOf(open)) {

@@ -173,13 +173,10 @@ public final class WatchHub {
     if (request.exact() || request.lagMillis() == 0 || after == 0 || !isOld) {
       return request;
     }
+    Arc arc = request.within(replica.range());
+    long lagNanos = Duration.ofMillis(request.lagMillis()).toNanos();
     return request.startingAfter(
-        history.skip(
-            request.within(replica.range()),
-            request.text(),
-            after,
-            Duration.ofMillis(request.lagMillis()).toNanos(),
-            replica.known()));
+        history.skip(arc, request.text(), after, lagNanos, replica.known()));
   }
 
   private void hold(Id sender, WatchRequest request, Consumer<Reply> done) {

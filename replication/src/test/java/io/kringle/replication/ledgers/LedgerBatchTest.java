@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Retention;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers.Appended;
 import io.kringle.replication.Ledgers.Item;
@@ -117,7 +118,11 @@ final class LedgerBatchTest {
     for (Cluster.Node node : cluster.live()) {
       assertThat(read(node, 0))
           .isEqualTo(
-              new Page(1, 4, List.of(item(1, "first"), item(2, "a"), item(3, "b"), item(4, "c"))));
+              new Page(
+                  1,
+                  4,
+                  List.of(item(1, "first"), item(2, "a"), item(3, "b"), item(4, "c")),
+                  LedgerEpochs.NONE));
       assertThat(read(node, 2).items()).containsExactly(item(3, "b"), item(4, "c"));
       assertThat(read(node, 3).items()).containsExactly(item(4, "c"));
     }
@@ -139,7 +144,9 @@ final class LedgerBatchTest {
                 leader().replication.ledgers().retain(LEDGER_NAME, three, Cluster.TIMEOUT, answer));
     numbers(begin(follower(), texts("a", 5)));
     assertThat(read(follower(), 0))
-        .isEqualTo(new Page(4, 6, List.of(item(4, "a3"), item(5, "a4"), item(6, "a5"))));
+        .isEqualTo(
+            new Page(
+                4, 6, List.of(item(4, "a3"), item(5, "a4"), item(6, "a5")), LedgerEpochs.NONE));
     numbers(begin(follower(), texts("b", 2)));
     assertThat(read(follower(), 0).items())
         .containsExactly(item(6, "a5"), item(7, "b1"), item(8, "b2"));

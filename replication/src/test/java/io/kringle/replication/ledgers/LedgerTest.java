@@ -7,6 +7,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.KeyScan;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Ledgers.Appended;
@@ -118,13 +119,15 @@ final class LedgerTest {
   @Test
   void itemsAreNumberedFromOneAndReadAnywhere() {
     grow(5);
-    assertThat(read(anyNode(), 0)).isEqualTo(new Page(1, 0, List.of()));
+    assertThat(read(anyNode(), 0)).isEqualTo(new Page(1, 0, List.of(), LedgerEpochs.NONE));
     assertThat(append(cluster.node(1), "one")).isEqualTo(1);
     assertThat(append(cluster.node(4), "two")).isEqualTo(2);
     for (Cluster.Node node : cluster.live()) {
-      assertThat(read(node, 0)).isEqualTo(new Page(1, 2, List.of(item(1, "one"), item(2, "two"))));
-      assertThat(read(node, 1)).isEqualTo(new Page(1, 2, List.of(item(2, "two"))));
-      assertThat(read(node, 2)).isEqualTo(new Page(1, 2, List.of()));
+      assertThat(read(node, 0))
+          .isEqualTo(new Page(1, 2, List.of(item(1, "one"), item(2, "two")), LedgerEpochs.NONE));
+      assertThat(read(node, 1))
+          .isEqualTo(new Page(1, 2, List.of(item(2, "two")), LedgerEpochs.NONE));
+      assertThat(read(node, 2)).isEqualTo(new Page(1, 2, List.of(), LedgerEpochs.NONE));
     }
   }
 
@@ -221,7 +224,11 @@ final class LedgerTest {
     }
     assertThat(read(anyNode(), 0))
         .isEqualTo(
-            new Page(8, 10, List.of(item(8, "item 8"), item(9, "item 9"), item(10, "item 10"))));
+            new Page(
+                8,
+                10,
+                List.of(item(8, "item 8"), item(9, "item 9"), item(10, "item 10")),
+                LedgerEpochs.NONE));
     settle();
     assertThat(anyNode().disk.records()).as("three items and their ledger").isEqualTo(4);
   }
@@ -247,9 +254,10 @@ final class LedgerTest {
     cluster.run(Duration.ofSeconds(6));
     append(anyNode(), "new");
     cluster.run(Duration.ofSeconds(6));
-    assertThat(read(anyNode(), 0)).isEqualTo(new Page(2, 2, List.of(item(2, "new"))));
+    assertThat(read(anyNode(), 0))
+        .isEqualTo(new Page(2, 2, List.of(item(2, "new")), LedgerEpochs.NONE));
     cluster.run(Duration.ofSeconds(6));
-    assertThat(read(anyNode(), 0)).isEqualTo(new Page(3, 2, List.of()));
+    assertThat(read(anyNode(), 0)).isEqualTo(new Page(3, 2, List.of(), LedgerEpochs.NONE));
     cluster.run(Duration.ofMinutes(1));
     assertThat(anyNode().disk.records()).as("only the ledger").isEqualTo(1);
     assertThat(append(anyNode(), "next")).as("no number comes twice").isEqualTo(3);

@@ -13,6 +13,7 @@ import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.service.ClientIdentities;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -193,7 +194,7 @@ public final class Cluster {
     }
 
     public ServiceHost serviceHost() {
-      return new ServiceHost(world, codec, ring, replication.collections());
+      return new ServiceHost(world, codec, ring, replication.collections(), ClientIdentities.OPEN);
     }
 
     /** The node's replicas. */

@@ -1,6 +1,7 @@
 package io.kringle.replication.protocol;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderTerm;
@@ -76,7 +77,10 @@ public final class CountingHandler
       long mine = count + 1;
       ItemCollections.Change change =
           new ItemCollections.Change(
-              List.of(item(COUNT, mine), item(key(request), mine)), List.of(), true);
+              List.of(item(COUNT, mine), item(key(request), mine)),
+              List.of(),
+              true,
+              FairShare.ANONYMOUS);
       if (collections
           .change(collection, change, isDecided -> decided(request, mine, isDecided))
           .isEmpty()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.WriteCondition;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Write;
@@ -95,7 +96,8 @@ final class InvalidWriteTest {
     service
         .duty(LedgerLeader.class)
         .add(
-            new LedgerMessage.Add(LedgerName.of("k"), List.of(OP), List.of(large), 0),
+            new LedgerMessage.Add(
+                LedgerName.of("k"), List.of(OP), List.of(large), 0, FairShare.ANONYMOUS),
             replies::add);
 
     assertThat(replies).hasSize(2).allMatch(ClientMessage.NotLeader.class::isInstance);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Retention;
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.ledgers.LedgerMessage;
@@ -24,7 +25,8 @@ final class SharedOperationIdTest {
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
     LedgerName ledger = LedgerName.of("ledger");
     OpId op = new OpId(1, 1);
-    LedgerMessage.Add add = new LedgerMessage.Add(ledger, List.of(op), List.of(Bytes.EMPTY), 0);
+    LedgerMessage.Add add =
+        new LedgerMessage.Add(ledger, List.of(op), List.of(Bytes.EMPTY), 0, FairShare.ANONYMOUS);
     List<Message> replies = new ArrayList<>();
 
     for (Cluster.Node node : cluster.live()) {

@@ -68,7 +68,7 @@ final class WritePathTest {
 
     List<Cluster.Answer<WriteOutcome>> answers =
         IntStream.range(0, 40)
-            .mapToObj(i -> leader.write(Write.increment("k", 1), Cluster.TIMEOUT))
+            .mapToObj(i -> leader.write(Write.increment("k", 1, Optional.empty()), Cluster.TIMEOUT))
             .toList();
     cluster.run(Duration.ofMillis(200));
 

@@ -7,8 +7,6 @@ import io.kringle.replication.records.DueQueue.Due;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class DueQueueTest {
@@ -28,10 +26,11 @@ final class DueQueueTest {
   }
 
   private List<String> dueAt(long now) {
-    return Stream.generate(() -> queue.poll(now))
-        .takeWhile(Optional::isPresent)
-        .map(due -> due.orElseThrow().key())
-        .toList();
+    List<String> keys = new ArrayList<>();
+    while (queue.isDue(now)) {
+      keys.add(queue.removeFirst().key());
+    }
+    return keys;
   }
 
   @Test

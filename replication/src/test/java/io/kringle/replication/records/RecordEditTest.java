@@ -45,8 +45,10 @@ final class RecordEditTest {
 
   @Test
   void aCounterStartsAtZeroAndIsStoredAsText() {
-    assertThat(apply(Write.increment(KEY, 5))).isEqualTo(new WriteOutcome.Incremented(1, 5));
-    assertThat(apply(Write.increment(KEY, -7))).isEqualTo(new WriteOutcome.Incremented(2, -2));
+    assertThat(apply(Write.increment(KEY, 5, Optional.empty())))
+        .isEqualTo(new WriteOutcome.Incremented(1, 5));
+    assertThat(apply(Write.increment(KEY, -7, Optional.empty())))
+        .isEqualTo(new WriteOutcome.Incremented(2, -2));
 
     assertThat(ring.get(KEY).value()).contains(Bytes.utf8("-2"));
   }
@@ -55,7 +57,7 @@ final class RecordEditTest {
   void anIncrementKeepsExpiryAndContentType() {
     putTypedForAnHour("1");
 
-    apply(Write.increment(KEY, 1));
+    apply(Write.increment(KEY, 1, Optional.empty()));
 
     assertThat(ring.get(KEY).timeToLive()).isPresent();
     assertThat(ring.get(KEY).contentType()).contains("text/plain");
@@ -66,15 +68,16 @@ final class RecordEditTest {
   void anIncrementLeavesOtherValuesAlone(String value) {
     apply(put(value));
 
-    assertThat(apply(Write.increment(KEY, 1))).isEqualTo(new WriteOutcome.NotANumber());
+    assertThat(apply(Write.increment(KEY, 1, Optional.empty())))
+        .isEqualTo(new WriteOutcome.NotANumber());
     assertThat(ring.get(KEY)).isEqualTo(new Versioned(1, Optional.of(Bytes.utf8(value))));
   }
 
   @Test
   void aCounterDoesNotWrapAround() {
-    apply(Write.increment(KEY, Long.MIN_VALUE));
+    apply(Write.increment(KEY, Long.MIN_VALUE, Optional.empty()));
 
-    assertThat(apply(Write.increment(KEY, -1)))
+    assertThat(apply(Write.increment(KEY, -1, Optional.empty())))
         .isEqualTo(new WriteOutcome.Overflow(Long.MIN_VALUE));
     assertThat(ring.get(KEY).version()).isOne();
   }

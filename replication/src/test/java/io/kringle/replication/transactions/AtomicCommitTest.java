@@ -205,7 +205,7 @@ final class AtomicCommitTest {
   @Test
   void aRequestWithOtherEditsOrRepeatedKeysHasNoEffect() {
     String key = keys("k", true, 1).get(0);
-    for (Write other : List.of(put("k", "again"), Write.increment(key, 1))) {
+    for (Write other : List.of(put("k", "again"), Write.increment(key, 1, Optional.empty()))) {
       Message request =
           new TransactionMessage.WriteAtomically(
               new RecordMessage.WriteRequest(new OpId(1, 1), put("k", "new"), 0, 0),

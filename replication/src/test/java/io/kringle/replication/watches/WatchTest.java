@@ -53,11 +53,12 @@ final class WatchTest {
   }
 
   private static WatchEvent changed(String key, long version, String value) {
-    return new WatchEvent.Changed(key, version, true, Optional.of(Bytes.utf8(value)));
+    return new WatchEvent.Changed(
+        key, version, true, Optional.of(Bytes.utf8(value)), Optional.empty());
   }
 
   private static WatchEvent deleted(String key, long version) {
-    return new WatchEvent.Changed(key, version, false, Optional.empty());
+    return new WatchEvent.Changed(key, version, false, Optional.empty(), Optional.empty());
   }
 
   @Test
@@ -121,7 +122,7 @@ final class WatchTest {
     cluster.run(SOON);
     assertThat(observer.events)
         .last()
-        .isEqualTo(new WatchEvent.Changed("a2", 1, true, Optional.empty()));
+        .isEqualTo(new WatchEvent.Changed("a2", 1, true, Optional.empty(), Optional.empty()));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.access.Grant;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.service.collections.CollectionMessage.CollectionRequest;
@@ -136,7 +137,12 @@ final class HostileClient implements Inbound {
         collection
             .map(
                 id ->
-                    new CollectionRequest(id, Bytes.of(forged), random.nextBoolean(), commandId()))
+                    new CollectionRequest(
+                        id,
+                        Bytes.of(forged),
+                        random.nextBoolean(),
+                        commandId(),
+                        FairShare.ANONYMOUS))
             .map(request -> Bytes.of(Corpus.CODEC.get().encode(request)))
             .orElse(Bytes.of(forged));
     Kind kind = random.nextInt(8) > 0 ? Kind.DIRECT : Kind.ASK;

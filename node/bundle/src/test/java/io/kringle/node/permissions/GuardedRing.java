@@ -6,6 +6,7 @@ import io.kringle.blobs.runtime.MemoryEngine.Disk;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
@@ -205,7 +206,8 @@ final class GuardedRing implements AutoCloseable {
 
     /** Returns the response of a collection's handler, or the rejection as a failure. */
     Result<Message> ask(Id collection, Message request) {
-      return ask(new CollectionRequest(collection, encode(request), true, Optional.empty()))
+      return ask(new CollectionRequest(
+              collection, encode(request), true, Optional.empty(), FairShare.ANONYMOUS))
           .then(
               reply ->
                   reply instanceof CollectionMessage.CollectionRejected rejected

@@ -31,6 +31,7 @@ import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
 import io.kringle.entities.messages.EntityId;
@@ -377,7 +378,8 @@ class LyingClientTest {
   }
 
   private static LedgerMessage.Add add(LedgerName ledger, Bytes item) {
-    return new LedgerMessage.Add(ledger, List.of(new OpId(1, 1)), List.of(item), 0);
+    return new LedgerMessage.Add(
+        ledger, List.of(new OpId(1, 1)), List.of(item), 0, FairShare.ANONYMOUS);
   }
 
   @Test

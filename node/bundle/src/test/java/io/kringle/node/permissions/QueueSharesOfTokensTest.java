@@ -3,6 +3,7 @@ package io.kringle.node.permissions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
@@ -108,7 +109,8 @@ final class QueueSharesOfTokensTest {
         SagaClient.KIND.collection("saga/" + name),
         guarded.encode(new SagaMessage.FindSaga(name, "id")),
         true,
-        Optional.empty());
+        Optional.empty(),
+        FairShare.ANONYMOUS);
   }
 
   @Test

@@ -1,14 +1,15 @@
 package io.kringle.replication.arcs.leader;
 
 import io.kringle.replication.Reads;
-import io.kringle.replication.arcs.transfer.Audit;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Reply;
+import io.kringle.replication.messages.RepairMessage.AuditReport;
 import io.kringle.replication.raft.LeaderLease;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -60,8 +61,8 @@ public final class ArcLeader {
     throw new IllegalStateException(type.getSimpleName() + " is not registered");
   }
 
-  public Audit.Judge auditor() {
-    return auditor;
+  public void audited(Peer from, AuditReport report) {
+    auditor.onDigests(from, report);
   }
 
   private boolean hasDeadline() {

@@ -2,7 +2,6 @@ package io.kringle.replication.arcs.leader;
 
 import io.kringle.common.Timer;
 import io.kringle.common.io.Logs;
-import io.kringle.replication.arcs.transfer.Audit;
 import io.kringle.replication.arcs.transfer.Digests;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.RepairMessage;
@@ -24,7 +23,7 @@ import org.slf4j.Logger;
  * replica that differs from the majority repairs its records. Without differences, an audit costs
  * one log entry and one message per member.
  */
-final class Auditor implements Audit.Judge {
+final class Auditor {
   private static final Logger LOG = Logs.get(Auditor.class);
 
   /** The minimum time that members get to reply, however frequent the audits. */
@@ -76,10 +75,9 @@ final class Auditor implements Audit.Judge {
     return half.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : half;
   }
 
-  @Override
-  public void onDigests(Peer from, long ofRound, List<Long> digests) {
-    if (isOpen && ofRound == round && replica.configurations.applied().votes(from)) {
-      reports.put(from.id(), digests);
+  void onDigests(Peer from, RepairMessage.AuditReport report) {
+    if (isOpen && report.round() == round && replica.configurations.applied().votes(from)) {
+      reports.put(from.id(), report.digests());
       boolean all =
           replica.configurations.applied().voters().stream()
               .allMatch(voter -> reports.containsKey(voter.id()) || node.isGone(voter));

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Changes the members of a key range's Raft group as nodes join and leave, so that the range's
@@ -38,8 +39,7 @@ public final class MembershipChanger implements Leadership.Placement {
   private final ReplicationContext node;
   private final VoterLivenessCheck livenessCheck;
   private final NeighbourhoodLookup neighbourhoods;
-  private boolean rested = true;
-  private long handedOverAt;
+  private long coolsDownUntil;
 
   /** Since when a stop threatens the majority; empty while none does. */
   private OptionalLong threatenedAt = OptionalLong.empty();
@@ -48,6 +48,7 @@ public final class MembershipChanger implements Leadership.Placement {
     this.replica = replica;
     this.leadership = leadership;
     this.node = replica.node;
+    this.coolsDownUntil = node.world.now();
     this.livenessCheck = new VoterLivenessCheck(node, leadership);
     this.neighbourhoods = new NeighbourhoodLookup(node, leadership);
   }
@@ -290,13 +291,10 @@ public final class MembershipChanger implements Leadership.Placement {
   }
 
   private boolean isReachable(Peer voter) {
+    Predicate<MemberProgress> hasReplied =
+        each -> each.match() > 0 && node.world.now() - each.heardAt() < MAX_SILENCE;
     return node.isSelf(voter)
-        || (!node.isGone(voter)
-            && leadership
-                .progress(voter)
-                .filter(each -> each.match() > 0)
-                .filter(each -> node.world.now() - each.heardAt() < MAX_SILENCE)
-                .isPresent());
+        || (!node.isGone(voter) && leadership.progress(voter).filter(hasReplied).isPresent());
   }
 
   private static List<Peer> with(List<Peer> peers, Peer peer) {
@@ -319,18 +317,14 @@ public final class MembershipChanger implements Leadership.Placement {
     boolean isSlow = node.pressure.isSlow();
     boolean mustYield =
         node.spaceLevel() != SpaceLevel.OK || !Configuration.contains(desired, node.self());
-    if ((node.isSelf(owner) && !mustYield && !isSlow) || (!rested && isCoolingDown())) {
+    if ((node.isSelf(owner) && !mustYield && !isSlow) || node.world.now() - coolsDownUntil < 0) {
       return;
     }
     List<Peer> ready = desired.stream().filter(peer -> isReady(now, peer)).toList();
-    ready.stream()
-        .filter(peer -> keepsUp(peer) && (mustYield || isSlow || peer.equals(owner)))
+    Predicate<Peer> isBest = peer -> keepsUp(peer) && (mustYield || isSlow || peer.equals(owner));
+    Predicate<Peer> isSecondBest = peer -> mustYield || (isSlow && peer.equals(owner));
+    Stream.concat(ready.stream().filter(isBest), ready.stream().filter(isSecondBest))
         .findFirst()
-        .or(
-            () ->
-                ready.stream()
-                    .filter(peer -> mustYield || (isSlow && peer.equals(owner)))
-                    .findFirst())
         .ifPresent(this::handOver);
   }
 
@@ -353,23 +347,15 @@ public final class MembershipChanger implements Leadership.Placement {
   }
 
   private void handOver(Peer successor) {
-    rested = false;
-    handedOverAt = node.world.now();
+    coolsDownUntil = node.world.now() + TRANSFER_COOLDOWN;
     leadership.transfer.begin(successor);
   }
 
-  private boolean isCoolingDown() {
-    return node.world.now() - handedOverAt < TRANSFER_COOLDOWN;
-  }
-
   private boolean isReady(Configuration now, Peer peer) {
+    long last = replica.log.last();
     return now.votes(peer)
         && !node.isGone(peer)
         && !node.isDeparting(peer)
-        && leadership
-            .progress(peer)
-            .filter(each -> each.isCloseTo(replica.log.last()))
-            .filter(each -> each.hasSpace())
-            .isPresent();
+        && leadership.progress(peer).filter(it -> it.isCloseTo(last) && it.hasSpace()).isPresent();
   }
 }

@@ -140,6 +140,13 @@ public final class Overlay {
     draftBytes += bytes;
   }
 
+  /** {@linkplain #reserve Reserves} and counts a change of a known size; returns the index. */
+  public long take(long bytes) {
+    long index = reserve(bytes);
+    count(bytes);
+    return index;
+  }
+
   /** Changes a row; null removes it. {@code flags} are those of {@link RowChange}. */
   public void put(Id id, String key, @Nullable Stored value, int flags) {
     Pending pending = latest.get(key);

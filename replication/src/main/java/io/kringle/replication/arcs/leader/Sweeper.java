@@ -124,11 +124,8 @@ public final class Sweeper {
   }
 
   private Duration pause() {
-    Duration pause = node.config.sweepInterval();
-    if (pause.compareTo(MIN_PAUSE) < 0) {
-      return MIN_PAUSE;
-    }
-    return pause.compareTo(MAX_PAUSE) < 0 ? pause : MAX_PAUSE;
+    long wanted = node.config.sweepInterval().toNanos();
+    return Duration.ofNanos(Math.max(MIN_PAUSE.toNanos(), Math.min(wanted, MAX_PAUSE.toNanos())));
   }
 
   private void sweep(List<ArcStorage.StoredRecord> chunk) {

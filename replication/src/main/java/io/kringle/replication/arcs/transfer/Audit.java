@@ -4,7 +4,7 @@ import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Reads;
 import io.kringle.replication.context.Prefetch;
-import io.kringle.replication.messages.RepairMessage;
+import io.kringle.replication.messages.RepairMessage.AuditReport;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.raft.RecordConsistency;
 import io.kringle.replication.raft.Replica;
@@ -13,6 +13,7 @@ import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * Hashes a replica's records as of one log index, in chunks, so that the leader can compare the
@@ -25,16 +26,12 @@ public final class Audit {
 
   private final Replica replica;
   private final RecordConsistency consistency;
-  private final Judge judge;
+  private final BiConsumer<Peer, AuditReport> judge;
   private Optional<Reading> reading = Optional.empty();
 
-  /** Compares the digests of all members, at the leader. */
-  public interface Judge {
-    void onDigests(Peer from, long round, List<Long> digests);
-  }
-
   /** {@code judge} receives the local digests while this node leads. */
-  public Audit(Replica replica, RecordConsistency consistency, Judge judge) {
+  public Audit(
+      Replica replica, RecordConsistency consistency, BiConsumer<Peer, AuditReport> judge) {
     this.replica = replica;
     this.consistency = consistency;
     this.judge = judge;
@@ -46,7 +43,7 @@ public final class Audit {
     if (!consistency.holds()) {
       return;
     }
-    Reading begun = new Reading(entry.round(), replica.range(), replica.node.storage.view());
+    Reading begun = new Reading(entry.round());
     reading = Optional.of(begun);
     begun.next();
   }
@@ -58,12 +55,11 @@ public final class Audit {
 
   private void finished(long round, List<Long> digests) {
     end();
+    AuditReport report =
+        new AuditReport(replica.arc, replica.generation(), replica.term(), round, digests);
     if (replica.isLeader()) {
-      judge.onDigests(replica.node.self(), round, digests);
+      judge.accept(replica.node.self(), report);
     } else {
-      RepairMessage report =
-          new RepairMessage.AuditReport(
-              replica.arc, replica.generation(), replica.term(), round, digests);
       replica.leader().ifPresent(leader -> replica.node.send(leader, report));
     }
   }
@@ -71,18 +67,15 @@ public final class Audit {
   /** One pass over the records. */
   private final class Reading {
     private final long round;
-    private final Arc arc;
-    private final ArcStorage.View view;
-    private final Digests digests;
+    private final Arc arc = replica.range();
+    private final ArcStorage.View view = replica.node.storage.view();
+    private final Digests digests = new Digests(arc);
     private Optional<ArcStorage.RecordKey> cursor = Optional.empty();
     private Timer timer = Timer.NONE;
     private final Prefetch prefetch = new Prefetch(replica.node.storage);
 
-    Reading(long round, Arc arc, ArcStorage.View view) {
+    Reading(long round) {
       this.round = round;
-      this.arc = arc;
-      this.view = view;
-      this.digests = new Digests(arc);
     }
 
     void next() {

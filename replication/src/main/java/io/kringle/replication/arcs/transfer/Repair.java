@@ -146,7 +146,11 @@ public final class Repair {
             .filter(part -> !half.arc().contains(part.from()))
             .map(part -> new Arc(part.from(), half.arc().from()));
     if (first.isPresent()) {
-      turnTo(first.get(), half.arc());
+      // Repairs the part that stays, before it discards the lost half.
+      damaged = first;
+      repaired = Optional.empty();
+      next = Optional.of(half.arc());
+      sendRequest();
     } else {
       end();
       node.world.report(replica.event("replica-half-discarded").with("from", half.arc().from()));
@@ -154,14 +158,6 @@ public final class Repair {
       applier.resumeWithout(half);
       election.checkLeader();
     }
-  }
-
-  /** Repairs a part that stays, before discarding the lost half. */
-  private void turnTo(Arc part, Arc lost) {
-    damaged = Optional.of(part);
-    repaired = Optional.empty();
-    next = Optional.of(lost);
-    sendRequest();
   }
 
   // The sender of records.
@@ -240,7 +236,7 @@ public final class Repair {
       applier.applyCommitted();
       election.checkLeader();
     } else {
-      repaired = Optional.of(reply.records().get(reply.records().size() - 1).key());
+      repaired = Optional.of(lastKey(reply));
       nextSource--;
       sendRequest();
     }
@@ -248,22 +244,14 @@ public final class Repair {
 
   /** Removes the local records that a chunk replaces: up to its last key, or the part's end. */
   private void removeOwn(Arc part, RepairMessage.RepairReply reply, ArcStorage.Batch batch) {
-    Optional<String> last =
-        reply.isLast()
-            ? Optional.empty()
-            : Optional.of(reply.records().get(reply.records().size() - 1).key());
-    Optional<ArcStorage.RecordKey> at = repaired.map(StorageKeys::of);
-    List<ArcStorage.StoredRecord> own = node.storage.scan(part, at, CHUNK_BYTES);
-    while (!own.isEmpty()) {
-      for (ArcStorage.StoredRecord each : own) {
-        if (last.filter(end -> isBehind(part, each, StorageKeys.of(end))).isPresent()) {
-          return;
-        }
-        node.keyIndex.removeRecord(batch, each.id(), each.key());
-      }
-      at = Optional.of(ArcStorage.StoredRecord.lastKey(own));
-      own = node.storage.scan(part, at, CHUNK_BYTES);
-    }
+    node.storage
+        .scanAll(part, repaired.map(StorageKeys::of), CHUNK_BYTES)
+        .takeWhile(own -> reply.isLast() || !isBehind(part, own, StorageKeys.of(lastKey(reply))))
+        .forEach(own -> node.keyIndex.removeRecord(batch, own.id(), own.key()));
+  }
+
+  private static String lastKey(RepairMessage.RepairReply reply) {
+    return reply.records().get(reply.records().size() - 1).key();
   }
 
   /** Compares in storage order: by id, clockwise, then by the bytes of the key. */

@@ -2,7 +2,6 @@ package io.kringle.replication.arcs.transfer;
 
 import io.kringle.common.io.Logs;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.raft.Follower;
@@ -28,29 +27,13 @@ import org.slf4j.Logger;
  * <p>Invariants: while installing, base = applied = the snapshot's index, the log is empty, and the
  * replica holds all records of its range up to the cursor and none after it.
  */
-public final class SnapshotReceiver {
+public record SnapshotReceiver(
+    Replica replica,
+    Follower follower,
+    LogApplier applier,
+    RecordConsistency consistency,
+    Repair repair) {
   private static final Logger LOG = Logs.get(SnapshotReceiver.class);
-
-  private final Replica replica;
-  private final ReplicationContext node;
-  private final Follower follower;
-  private final LogApplier applier;
-  private final RecordConsistency consistency;
-  private final Repair repair;
-
-  public SnapshotReceiver(
-      Replica replica,
-      Follower follower,
-      LogApplier applier,
-      RecordConsistency consistency,
-      Repair repair) {
-    this.replica = replica;
-    this.node = replica.node;
-    this.follower = follower;
-    this.applier = applier;
-    this.consistency = consistency;
-    this.repair = repair;
-  }
 
   public void listen(MessageDispatcher inbox) {
     inbox.on(SnapshotMessage.InstallSnapshot.class, this::offered);
@@ -90,7 +73,7 @@ public final class SnapshotReceiver {
             && chunk.after().equals(replica.cursor())
             && (chunk.last() || !chunk.records().isEmpty());
     replica.whenSaved(() -> reply(from, chunk.index(), chunk.indexTerm()));
-    if (isNext && node.acceptsBulkWrites() && isIntact(chunk)) {
+    if (isNext && replica.node.acceptsBulkWrites() && isIntact(chunk)) {
       store(chunk);
     }
   }
@@ -116,32 +99,33 @@ public final class SnapshotReceiver {
    */
   private void begin(Peer from, SnapshotMessage.InstallSnapshot offer) {
     applier.applyKnown(offer.splits());
-    if (!replica.isAlive() || !node.replicas.isFree(offer.configuration().arc(), replica.arc)) {
+    if (!replica.isAlive()
+        || !replica.node.replicas.isFree(offer.configuration().arc(), replica.arc)) {
       return;
     }
-    ArcStorage.Batch batch = node.storage.batch();
-    node.keyIndex.removeRecords(batch, replica.range());
-    node.keyIndex.removeRecords(batch, offer.configuration().arc());
+    ArcStorage.Batch batch = replica.node.storage.batch();
+    replica.node.keyIndex.removeRecords(batch, replica.range());
+    replica.node.keyIndex.removeRecords(batch, offer.configuration().arc());
     List<SkippedArc> missed = SkippedArc.of(replica, offer.splits());
-    missed.forEach(half -> half.store(node, batch));
-    node.world.report(replica.event("snapshot-installing").with(from));
+    missed.forEach(half -> half.store(replica.node, batch));
+    replica.node.world.report(replica.event("snapshot-installing").with(from));
     replica.reset(offer);
     consistency.lost();
     repair.end();
     replica.write(batch);
     if (replica.isAlive()) {
-      missed.forEach(half -> half.begin(node, false));
+      missed.forEach(half -> half.begin(replica.node, false));
     }
   }
 
   private void store(SnapshotMessage.Chunk chunk) {
-    ArcStorage.Batch batch = node.storage.batch();
-    node.keyIndex.putRecords(batch, chunk.records());
+    ArcStorage.Batch batch = replica.node.storage.batch();
+    replica.node.keyIndex.putRecords(batch, chunk.records());
     replica.copiedAt(chunk.applied());
     if (chunk.last()) {
       replica.installed();
-      node.dataReplaced(replica.range());
-      node.world.report(replica.event("snapshot-installed"));
+      replica.node.dataReplaced(replica.range());
+      replica.node.world.report(replica.event("snapshot-installed"));
     } else {
       replica.installedTo(chunk.records().get(chunk.records().size() - 1).key());
     }
@@ -150,22 +134,16 @@ public final class SnapshotReceiver {
 
   /** Replies that everything up to an index is present, or with the current position. */
   private void reply(Peer to, long index, long indexTerm) {
-    if (isKnown(index, indexTerm)) {
-      reply(to, index, indexTerm, true);
-    } else {
-      reply(to, replica.isInstalling() ? replica.log.base() : 0, replica.log.baseTerm(), false);
-    }
-  }
-
-  private void reply(Peer to, long index, long indexTerm, boolean complete) {
-    node.send(
+    boolean complete = isKnown(index, indexTerm);
+    long installing = replica.isInstalling() ? replica.log.base() : 0;
+    replica.node.send(
         to,
         new SnapshotMessage.SnapshotStatus(
             replica.arc,
             replica.generation(),
             replica.term(),
-            index,
-            indexTerm,
+            complete ? index : installing,
+            complete ? indexTerm : replica.log.baseTerm(),
             replica.range().to(),
             replica.cursor(),
             complete,

@@ -269,10 +269,7 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
       node.world.after(Duration.ZERO, () -> replica.damaged(bad.get()));
       return 0;
     }
-    int size = 0;
-    for (ArcStorage.StoredRecord each : chunk) {
-      size += each.key().length() + each.record().size();
-    }
+    int size = chunk.stream().mapToInt(each -> each.key().length() + each.record().size()).sum();
     node.counters.sent += chunk.size();
     records += chunk.size();
     bytes += size;

@@ -1,5 +1,6 @@
 package io.kringle.replication.arcs.transfer;
 
+import io.kringle.common.Alarm;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.ring.World;
 import java.time.Duration;
@@ -34,8 +35,8 @@ public final class SnapshotTransfers {
   /** The earliest time for the next chunk. */
   private long freeAt;
 
-  private boolean scheduled;
-  private boolean polling;
+  private final Alarm nextTurn;
+  private final Alarm nextPoll;
 
   interface Sender {
     /** Whether the receiver votes, so that the group may depend on it. */
@@ -49,6 +50,8 @@ public final class SnapshotTransfers {
     this.world = world;
     this.limits = limits;
     this.freeAt = world.now();
+    this.nextTurn = new Alarm(world, this::turn);
+    this.nextPoll = new Alarm(world, this::admit);
   }
 
   private static final class Slot {
@@ -111,14 +114,8 @@ public final class SnapshotTransfers {
       slots.put(next, new Slot(world.now()));
       makeReady(next);
     }
-    if (!waiting.isEmpty() && !polling) {
-      polling = true;
-      world.after(
-          POLL_INTERVAL,
-          () -> {
-            polling = false;
-            admit();
-          });
+    if (!waiting.isEmpty()) {
+      nextPoll.within(POLL_INTERVAL);
     }
   }
 
@@ -135,14 +132,10 @@ public final class SnapshotTransfers {
   }
 
   private void schedule() {
-    if (!scheduled) {
-      scheduled = true;
-      world.after(Duration.ofNanos(Math.max(0, freeAt - world.now())), this::turn);
-    }
+    nextTurn.within(Duration.ofNanos(Math.max(0, freeAt - world.now())));
   }
 
   private void turn() {
-    scheduled = false;
     Sender next = ready.poll();
     if (next != null) {
       Slot slot = slots.get(next);

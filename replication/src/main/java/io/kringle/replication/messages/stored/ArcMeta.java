@@ -43,52 +43,39 @@ public record ArcMeta(
    * that they differ from anything that other members commit.
    */
   public ArcMeta recovered(Configuration alone) {
-    long first = alone.generation();
-    return new ArcMeta(
-        alone,
-        first,
-        Optional.empty(),
-        first,
-        first,
-        first,
-        false,
-        Optional.empty(),
-        splits,
-        marks,
-        time,
-        0);
+    return withEmptyLog(alone, alone.generation(), alone.generation(), false, splits, marks, time);
   }
 
   /** Returns the metadata of an empty replica that waits for a snapshot. */
   public static ArcMeta awaitingSnapshot(Configuration configuration, long term) {
-    return new ArcMeta(
-        configuration,
-        term,
-        Optional.empty(),
-        0,
-        0,
-        0,
-        true,
-        Optional.empty(),
-        List.of(),
-        ArcMarks.NONE,
-        0,
-        0);
+    return withEmptyLog(configuration, term, 0, true, List.of(), ArcMarks.NONE, 0);
   }
 
   /** Returns the metadata of a new replica that has all records, and an empty log after index. */
   public static ArcMeta startingAt(
       Configuration configuration, long term, long index, ArcMarks marks, long time) {
+    return withEmptyLog(configuration, term, index, false, List.of(), marks, time);
+  }
+
+  private static ArcMeta withEmptyLog(
+      Configuration group,
+      long term,
+      long index,
+      boolean installing,
+      List<PastSplit> splits,
+      ArcMarks marks,
+      long time) {
+    long baseTerm = installing ? 0 : term;
     return new ArcMeta(
-        configuration,
+        group,
         term,
         Optional.empty(),
         index,
-        term,
+        baseTerm,
         index,
-        false,
+        installing,
         Optional.empty(),
-        List.of(),
+        splits,
         marks,
         time,
         0);

@@ -34,11 +34,6 @@ public sealed interface Entry extends Message {
     return false;
   }
 
-  /** Returns whether the entry removes data. */
-  default boolean isDelete() {
-    return false;
-  }
-
   /** Returns the arc's time of the entry; 0 if it has none. */
   default long time() {
     return 0;
@@ -57,6 +52,7 @@ public sealed interface Entry extends Message {
    * @param rows at most one for each key
    * @param items in the order of their changes
    * @param marks the new marks of the arc, if they have changed
+   * @param isDelete whether the entry removes data
    */
   record Rows(
       long term,

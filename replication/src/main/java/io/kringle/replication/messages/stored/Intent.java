@@ -71,20 +71,7 @@ public record Intent(
   /** Returns a copy that stages another value. If the value is lost, the write has no effect. */
   Intent staging(Optional<Bytes> other) {
     Optional<Write> staged =
-        value().isEmpty()
-            ? write
-            : write
-                .filter(any -> other.isPresent())
-                .map(
-                    old ->
-                        new Write(
-                            old.key(),
-                            old.condition(),
-                            other,
-                            old.timeToLive(),
-                            old.contentType(),
-                            old.edit(),
-                            old.token()));
+        value().isEmpty() ? write : write.flatMap(old -> other.map(old::withValue));
     return new Intent(transaction, primary, others, time, version, staged, isCommitted);
   }
 

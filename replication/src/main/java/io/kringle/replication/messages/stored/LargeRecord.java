@@ -23,19 +23,8 @@ public record LargeRecord(StoredState state, long valueRow, long stagedRow) impl
   /** Returns a record with another value, and another value in its intent. */
   public static StoredState withValues(
       StoredState state, Optional<Bytes> value, Optional<Bytes> staged) {
-    return new StoredState(
-        state.index(),
-        state.changed(),
-        state.version(),
-        value,
-        state.time(),
-        state.expires(),
-        state.done(),
-        state.forgotten(),
-        state.contentType(),
-        state.fence(),
-        state.intent().map(intent -> intent.staging(staged)),
-        state.attachment());
+    return state.with(
+        value, state.intent().map(intent -> intent.staging(staged)), state.attachment());
   }
 
   @Override

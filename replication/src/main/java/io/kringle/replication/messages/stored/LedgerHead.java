@@ -55,4 +55,16 @@ public record LedgerHead(
   public LedgerHead keeping(long entry, Retention other) {
     return new LedgerHead(entry, first, last, total, forgotten, other, epochs);
   }
+
+  /** Returns a copy for a restore, without references to the log of its former arc. */
+  public LedgerHead restoredAt(long entry) {
+    return new LedgerHead(entry, first, last, total, 0, retention, epochs);
+  }
+
+  /** Whether an item is past the retention. {@code begin} counts the bytes appended before it. */
+  public boolean isBeyond(long sequence, long begin, long ageMillis) {
+    return last - sequence >= retention.items()
+        || (total - begin > retention.bytes() && sequence != last)
+        || ageMillis > retention.age().toMillis();
+  }
 }

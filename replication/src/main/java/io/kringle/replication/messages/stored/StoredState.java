@@ -8,6 +8,7 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.WriteOutcome.Written;
 import io.kringle.ring.Added;
 import io.kringle.spi.MediaType;
 import java.time.Duration;
@@ -173,24 +174,21 @@ public record StoredState(
   /** Returns the outcome that a write would have now, if it need not wait for an intent. */
   public WriteOutcome evaluate(Write write, ArcMarks marks) {
     if (write.edit().orElse(null) instanceof Edit.Settle settle) {
+      boolean isAbort = settle.step() == Edit.Settle.Step.ABORT;
       return new WriteOutcome.Settled(
           intentOf(settle.transaction())
-              .filter(
-                  own ->
-                      settle.step() == Edit.Settle.Step.ABORT
-                          ? own.isCommitted()
-                          : own.permits(settle.step(), write.key()))
+              .filter(own -> isAbort ? own.isCommitted() : own.permits(settle.step(), write.key()))
               .isPresent());
     }
     if (write.token() > 0 && write.token() < fence) {
       return new WriteOutcome.Fenced(fence);
     }
     WriteOutcome outcome = evaluate(write.condition(), marks);
-    int bytes = outcome instanceof WriteOutcome.Written ? combinedBytes(write) : 0;
+    int bytes = outcome instanceof Written ? combinedBytes(write) : 0;
     if (bytes > ReplicationConfig.MAX_RECORD_BYTES) {
       return new WriteOutcome.TooLarge(bytes);
     }
-    if (write.edit().isEmpty() || !(outcome instanceof WriteOutcome.Written written)) {
+    if (write.edit().isEmpty() || !(outcome instanceof Written written)) {
       return outcome;
     }
     if (write.edit().get() instanceof Edit.Increment increment) {
@@ -224,7 +222,7 @@ public record StoredState(
       met = true;
     }
     return met
-        ? new WriteOutcome.Written(after(marks.lastVersion(version)), value.isEmpty())
+        ? new Written(after(marks.lastVersion(version)), value.isEmpty())
         : new WriteOutcome.Conflict(version, value.isPresent());
   }
 
@@ -259,7 +257,7 @@ public record StoredState(
     if (edit instanceof Edit.Settle settle) {
       return touched.settled(write.key(), settle, now);
     }
-    if (!(outcome instanceof WriteOutcome.Written written)) {
+    if (!(outcome instanceof Written written)) {
       return touched;
     }
     if (edit instanceof Edit.Attach attach) {
@@ -300,36 +298,28 @@ public record StoredState(
 
   /** Returns the same state with another intent, or none. */
   public StoredState with(Optional<Intent> other) {
+    return with(value, other, attachment);
+  }
+
+  StoredState with(Optional<Bytes> bytes, Optional<Intent> staged, Optional<Attachment> kept) {
     return new StoredState(
         index,
         changed,
         version,
-        value,
+        bytes,
         time,
         expires,
         done,
         forgotten,
         contentType,
         fence,
-        other,
-        attachment);
+        staged,
+        kept);
   }
 
   /** Returns the same state with another attachment, or none. */
   public StoredState attached(Optional<Attachment> other) {
-    return new StoredState(
-        index,
-        changed,
-        version,
-        value,
-        time,
-        expires,
-        done,
-        forgotten,
-        contentType,
-        fence,
-        intent,
-        other);
+    return with(value, intent, other);
   }
 
   /** Returns the same version, after an entry at a time has touched the record. */
@@ -376,27 +366,16 @@ public record StoredState(
       return COUNTER_DEDUP_WINDOW;
     }
     boolean isReplaced =
-        outcome instanceof WriteOutcome.Written
-            && write.value().isPresent()
-            && !write.is(Edit.Prepare.class);
+        outcome instanceof Written && write.value().isPresent() && !write.is(Edit.Prepare.class);
     return isReplaced ? DEDUP_WINDOW : Math.max(DEDUP_WINDOW, done.size());
   }
 
   /** Returns a copy for a backup or restore, without references to the log of its arc. */
   public StoredState detached(long newVersion, long newTime, long newExpires) {
-    return new StoredState(
-        0,
-        0,
-        newVersion,
-        value,
-        newTime,
-        newExpires,
-        List.of(),
-        0,
-        contentType,
-        fence,
-        Optional.empty(),
-        attachment);
+    return absent(ArcMarks.NONE)
+        .touched(0, newTime, List.of(), 0, fence)
+        .next(newVersion, value, newExpires, contentType)
+        .attached(attachment);
   }
 
   /**

@@ -10,7 +10,6 @@ import io.kringle.replication.ItemCollections;
 import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageReader;
-import io.kringle.replication.Suspension;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.Overlay;
 import io.kringle.replication.arcs.leader.Proposals;
@@ -50,7 +49,7 @@ public final class ArcCollections {
   private final Proposals proposals;
   private final Overlay overlay;
   private final RequestSlots slots;
-  private final Suspensions suspensions;
+  final Suspensions suspensions;
   private final CollectionEraser eraser;
 
   /** The offsets of the collections' clocks from the arc's clock; 0 unless they were restored. */
@@ -196,10 +195,6 @@ public final class ArcCollections {
     return suspensions.isSuspended(collection) || eraser.isDeleting(collection);
   }
 
-  List<Suspension> suspensions() {
-    return suspensions.all();
-  }
-
   /** Deletes a collection that has failed. The sender retries until the deletion is complete. */
   void delete(Id collection, Consumer<Reply> done) {
     if (eraser.isDeleting(collection)) {
@@ -259,8 +254,7 @@ public final class ArcCollections {
   /** Adds a change to the next log entry, and returns an upper bound of its size. */
   public static int put(Overlay overlay, Id collection, ItemCollections.Change change) {
     int bytes = ENVELOPE_BYTES + (int) change.bytes();
-    overlay.reserve(bytes);
-    overlay.count(bytes);
+    overlay.take(bytes);
     overlay.put(new Entry.Items(collection, change.puts(), change.removed()));
     return bytes;
   }

@@ -5,7 +5,6 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Timer;
 import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.context.Prefetch;
-import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Event;
@@ -32,7 +31,6 @@ final class CollectionEraser {
   private static final int MAX_REMEMBERED = 4_096;
 
   private final Replica replica;
-  private final ReplicationContext node;
   private final Leadership leadership;
   private final ArcCollections service;
   private final Map<Id, Deletion> running = new LinkedHashMap<>();
@@ -45,7 +43,6 @@ final class CollectionEraser {
 
   CollectionEraser(Replica replica, Leadership leadership, ArcCollections service) {
     this.replica = replica;
-    this.node = replica.node;
     this.leadership = leadership;
     this.service = service;
   }
@@ -85,7 +82,7 @@ final class CollectionEraser {
 
   private final class Deletion {
     private final Id collection;
-    private final Prefetch prefetch = new Prefetch(node.storage);
+    private final Prefetch prefetch = new Prefetch(replica.node.storage);
     private Timer timer = Timer.NONE;
 
     /** The keys that stay; empty until the marker is proposed. */
@@ -99,7 +96,7 @@ final class CollectionEraser {
     }
 
     void schedule() {
-      timer = node.world.after(INTERVAL, this::step);
+      timer = replica.node.world.after(INTERVAL, this::step);
     }
 
     /** Proposes one change at a time, so that each sees the result of all earlier ones. */
@@ -115,12 +112,9 @@ final class CollectionEraser {
       if (kept.isEmpty()) {
         mark();
       } else if (!isEmpty) {
+        Runnable scan = () -> service.itemReader.scan(collection, cursor, PAGE_BYTES);
         // The next step is scheduled already.
-        if (prefetch.isReady(
-            from ->
-                service.itemReader.dryRun(
-                    from, () -> service.itemReader.scan(collection, cursor, PAGE_BYTES)),
-            () -> {})) {
+        if (prefetch.isReady(from -> service.itemReader.dryRun(from, scan), () -> {})) {
           removeBatch(kept.get());
         }
       } else {
@@ -155,7 +149,7 @@ final class CollectionEraser {
       timer.cancel();
       running.remove(collection);
       deleted.add(collection);
-      node.world.report(Event.of("collection-deleted").with("collection", collection));
+      replica.node.world.report(Event.of("collection-deleted").with("collection", collection));
       service.onDeleted(collection);
     }
   }

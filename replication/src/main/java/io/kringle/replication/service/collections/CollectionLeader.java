@@ -12,7 +12,6 @@ import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.stored.CollectionClock;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
-import io.kringle.replication.raft.Replica;
 import io.kringle.replication.service.collections.CollectionMessage.CollectionReply;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -30,12 +29,10 @@ final class CollectionLeader implements LeaderDuty {
   final ArcCollections collections;
 
   private final ArcLeader leader;
-  private final Replica replica;
   private final QueueShares unconfirmed = new QueueShares(Integer.MAX_VALUE, MAX_UNCONFIRMED_BYTES);
 
   CollectionLeader(ArcLeader leader, CollectionHandlers handlers, ItemReader itemReader) {
     this.leader = leader;
-    this.replica = leader.replica;
     this.collections = new ArcCollections(leader, handlers, itemReader);
   }
 
@@ -44,13 +41,13 @@ final class CollectionLeader implements LeaderDuty {
    * confirmed, as a newer leader may have changed the collection.
    */
   void handle(CollectionMessage.CollectionRequest ask, Consumer<Reply> done) {
-    Id sender = replica.node.callers.sender();
-    replica.node.callers.claim(ask.token());
+    Id sender = leader.replica.node.callers.sender();
+    leader.replica.node.callers.claim(ask.token());
     Id id = ask.collection();
     Optional<Message> request = collections.decode(ask.request());
     Runnable start =
         () -> {
-          String payer = unconfirmed.payer(1, replica.node.callers::token);
+          String payer = unconfirmed.payer(1, leader.replica.node.callers::token);
           if (unconfirmed.admits(payer, 1)) {
             Consumer<Reply> confirm = reply -> confirmReply(reply, payer, done);
             leader.admit(id, () -> collections.handle(sender, ask, request, confirm), done);
@@ -92,8 +89,8 @@ final class CollectionLeader implements LeaderDuty {
 
   @Override
   public boolean hasDeadline() {
-    return !collections.suspensions().isEmpty()
-        || collections.handlers.hasDeadline(replica.range());
+    return !collections.suspensions.all().isEmpty()
+        || collections.handlers.hasDeadline(leader.replica.range());
   }
 
   @Override

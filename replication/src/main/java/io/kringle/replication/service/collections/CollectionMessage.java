@@ -2,7 +2,6 @@ package io.kringle.replication.service.collections;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
-import io.kringle.common.FairShare;
 import io.kringle.common.access.Grant;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.messages.ClientMessage;
@@ -28,11 +27,6 @@ public sealed interface CollectionMessage extends ClientMessage {
       implements CollectionMessage, Mutation, SentOnce {
     public CollectionRequest {
       Grant.checkLabel(token);
-    }
-
-    /** Creates a request in the sender's own name. */
-    public CollectionRequest(Id collection, Bytes request, boolean held, Optional<CommandId> id) {
-      this(collection, request, held, id, FairShare.ANONYMOUS);
     }
 
     /** It may be a read. */

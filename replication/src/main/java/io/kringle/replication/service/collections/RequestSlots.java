@@ -2,6 +2,7 @@ package io.kringle.replication.service.collections;
 
 import io.kringle.common.FairShare;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.ring.Id;
 import io.kringle.ring.World;
 import java.time.Duration;
@@ -47,10 +48,9 @@ final class RequestSlots {
     private final Id collection;
     private final int slots;
     private final long since = world.now();
-    private final Consumer<ClientMessage.Reply> done;
+    private final Consumer<Reply> done;
 
-    private Request(
-        Id sender, String token, Id collection, int slots, Consumer<ClientMessage.Reply> done) {
+    private Request(Id sender, String token, Id collection, int slots, Consumer<Reply> done) {
       this.sender = sender;
       this.token = token;
       this.collection = collection;
@@ -59,7 +59,7 @@ final class RequestSlots {
     }
 
     /** Frees the slots and replies, unless the request has been answered or has expired. */
-    void answer(ClientMessage.Reply reply) {
+    void answer(Reply reply) {
       if (open.remove(this)) {
         byToken.add(token, -slots, 0);
         bySender.release(sender, slots);
@@ -69,8 +69,7 @@ final class RequestSlots {
   }
 
   /** Admits a request; returns empty if its sender must retry later. */
-  Optional<Request> admit(
-      Id sender, String token, Id collection, int bytes, Consumer<ClientMessage.Reply> done) {
+  Optional<Request> admit(Id sender, String token, Id collection, int bytes, Consumer<Reply> done) {
     expire();
     int slots = 1 + bytes / SLOT_BYTES;
     if (!byToken.admits(token) || !bySender.tryTake(sender, slots)) {
@@ -95,7 +94,7 @@ final class RequestSlots {
   }
 
   /** Answers the open requests to the matching collections. */
-  void answerAll(Predicate<Id> collections, ClientMessage.Reply reply) {
+  void answerAll(Predicate<Id> collections, Reply reply) {
     List<Request> matching =
         open.stream().filter(request -> collections.test(request.collection)).toList();
     matching.forEach(request -> request.answer(reply));

@@ -20,6 +20,8 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.replication.requests.OperationServer;
+import io.kringle.replication.service.collections.CollectionMessage.CollectionReply;
+import io.kringle.replication.service.collections.CollectionMessage.CollectionRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
@@ -58,8 +60,8 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
 
     server.groups.subjects.addDuty(leader -> new CollectionLeader(leader, handlers, itemReader));
     server.onLeader(
-        CollectionMessage.CollectionRequest.class,
-        CollectionMessage.CollectionRequest::collection,
+        CollectionRequest.class,
+        CollectionRequest::collection,
         CollectionLeader.class,
         CollectionLeader::handle);
     server.onLeader(
@@ -84,27 +86,21 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
       client.fail(done, Failure.Kind.TOO_LARGE, reason);
       return;
     }
-    client.execute(
-        collection,
-        new CollectionMessage.CollectionRequest(
-            collection,
-            encoded,
-            options.isLongPoll(),
-            options.id(),
-            node.callers.ofRequest.apply(request)),
-        options.timeout(),
-        result ->
-            callbacks.add(
-                client.counting(
-                    OperationClient.bytes(result), () -> done.accept(result.then(this::answer)))));
+    String token = node.callers.ofRequest.apply(request);
+    Consumer<Result<ClientMessage.Reply>> deferred =
+        result -> {
+          Runnable delivery = () -> done.accept(result.then(this::answer));
+          callbacks.add(client.counting(OperationClient.bytes(result), delivery));
+        };
+    CollectionRequest ask =
+        new CollectionRequest(collection, encoded, options.isLongPoll(), options.id(), token);
+    client.execute(collection, ask, options.timeout(), deferred);
   }
 
   private Result<Message> answer(ClientMessage.Reply reply) {
     try {
       return OperationClient.as(
-          CollectionMessage.CollectionReply.class,
-          response -> node.codec.decode(response.answer().array()),
-          reply);
+          CollectionReply.class, response -> node.codec.decode(response.answer().array()), reply);
     } catch (MalformedMessageException unreadable) {
       return Result.failed(
           Failure.Kind.OUTCOME_UNKNOWN,
@@ -172,7 +168,8 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
   public List<Suspension> list() {
     return server.groups.all().stream()
         .flatMap(group -> group.leader().stream())
-        .flatMap(leader -> leader.duty(CollectionLeader.class).collections.suspensions().stream())
+        .flatMap(
+            leader -> leader.duty(CollectionLeader.class).collections.suspensions.all().stream())
         .toList();
   }
 
@@ -193,7 +190,7 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
         collection,
         new CollectionMessage.DeleteCollection(collection),
         DELETE_TIMEOUT,
-        CollectionMessage.CollectionReply.class,
+        CollectionReply.class,
         reply -> true,
         done);
   }

@@ -3,12 +3,12 @@ package io.kringle.replication.service.collections;
 import io.kringle.common.Failure;
 import io.kringle.common.Timer;
 import io.kringle.replication.Suspension;
-import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.service.collections.CollectionMessage.CollectionRejected;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,6 @@ final class Suspensions {
   private static final int MAX_CAUSE_CHARACTERS = 300;
 
   private final Replica replica;
-  private final ReplicationContext node;
   private final ArcCollections service;
   private final RequestSlots slots;
 
@@ -42,7 +41,7 @@ final class Suspensions {
   private static final class Fault {
     final String cause;
     String name = "a collection";
-    boolean isSuspended = true;
+    Suspension.State state = Suspension.State.SUSPENDED;
     Timer timer = Timer.NONE;
 
     Fault(String cause) {
@@ -52,7 +51,6 @@ final class Suspensions {
 
   Suspensions(Replica replica, ArcCollections service, RequestSlots slots) {
     this.replica = replica;
-    this.node = replica.node;
     this.service = service;
     this.slots = slots;
   }
@@ -67,10 +65,10 @@ final class Suspensions {
     String cause = exception.toString().replaceAll("\\p{Cntrl}", " ");
     Fault fault = new Fault(cause.substring(0, Math.min(cause.length(), MAX_CAUSE_CHARACTERS)));
     faults.put(collection, fault);
-    fault.timer = node.world.after(PAUSE, () -> resume(collection, fault));
+    fault.timer = replica.node.world.after(PAUSE, () -> resume(collection, fault));
     fault.name = service.handlers.ask(collection, it -> it.describe(collection), fault.name);
-    node.counters.suspensions++;
-    node.world.report(
+    replica.node.counters.suspensions++;
+    replica.node.world.report(
         Event.of("collection-suspended")
             .with("collection", collection)
             .with("name", fault.name)
@@ -93,11 +91,11 @@ final class Suspensions {
 
   private void resume(Id collection, Fault fault) {
     if (service.hasPendingChange(collection)) {
-      fault.timer = node.world.after(PAUSE, () -> resume(collection, fault));
+      fault.timer = replica.node.world.after(PAUSE, () -> resume(collection, fault));
       return;
     }
-    fault.isSuspended = false;
-    fault.timer = node.world.after(PROBATION, () -> forget(collection));
+    fault.state = Suspension.State.RESUMED;
+    fault.timer = replica.node.world.after(PROBATION, () -> forget(collection));
     service.handlers.leadershipChanged(collection);
     if (replica.range().contains(collection)) {
       service.onItemsFound(collection);
@@ -110,7 +108,7 @@ final class Suspensions {
 
   boolean isSuspended(Id collection) {
     Fault fault = faults.get(collection);
-    return fault != null && fault.isSuspended;
+    return fault != null && fault.state == Suspension.State.SUSPENDED;
   }
 
   /** Whether a collection is suspended, or was recently. */
@@ -121,27 +119,20 @@ final class Suspensions {
   /** Returns the reply to a new request if the collection is suspended. */
   Optional<CollectionRejected> rejection(Id collection) {
     return Optional.ofNullable(faults.get(collection))
-        .filter(fault -> fault.isSuspended)
+        .filter(fault -> isSuspended(collection))
         .map(fault -> new CollectionRejected(Failure.Kind.UNAVAILABLE, message(collection, fault)));
   }
 
   List<Suspension> all() {
-    return faults.entrySet().stream()
-        .filter(each -> replica.range().contains(each.getKey()))
-        .map(
-            each ->
-                new Suspension(
-                    each.getKey(),
-                    each.getValue().isSuspended
-                        ? Suspension.State.SUSPENDED
-                        : Suspension.State.RESUMED,
-                    message(each.getKey(), each.getValue())))
-        .toList();
+    List<Suspension> all = new ArrayList<>();
+    faults.forEach((id, fault) -> all.add(new Suspension(id, fault.state, message(id, fault))));
+    all.removeIf(each -> !replica.range().contains(each.collection()));
+    return all;
   }
 
   private static String message(Id collection, Fault fault) {
     String state =
-        fault.isSuspended
+        fault.state == Suspension.State.SUSPENDED
             ? "is suspended after a fault (%s). Its data is kept, and it is retried every %d s"
                 .formatted(fault.cause, PAUSE.toSeconds())
             : "has resumed after a fault (%s)".formatted(fault.cause);

@@ -12,6 +12,7 @@ import io.kringle.common.Result;
 import io.kringle.common.Sha256;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LocalStorage;
+import io.kringle.replication.service.ClientIdentities;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceHost;
@@ -70,7 +71,7 @@ class CatalogClientTest {
                 method.isDefault() ? InvocationHandler.invokeDefault(self, method, arguments) : 0L);
     ServiceClient client =
         ReplicatedService.of(CatalogShards.KIND, context -> new ServiceState() {})
-            .start(new ServiceHost(world, null, null, catalog))
+            .start(new ServiceHost(world, null, null, catalog, ClientIdentities.OPEN))
             .client();
     return new CatalogClient(client, () -> null, world);
   }

@@ -8,6 +8,7 @@ import io.kringle.common.Result;
 import io.kringle.fixtures.FakeCollections;
 import io.kringle.fixtures.LoneNode;
 import io.kringle.replication.protocol.ReplicationWireNumbers;
+import io.kringle.replication.service.ClientIdentities;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -65,7 +66,9 @@ final class Cluster {
           started -> {
             world = started;
             mine = new FakeCollections(world, codec, collections);
-            replies = new IdempotencyStore(new ServiceHost(world, codec, alone, mine));
+            replies =
+                new IdempotencyStore(
+                    new ServiceHost(world, codec, alone, mine, ClientIdentities.OPEN));
             return alone;
           });
       collections.started(mine);

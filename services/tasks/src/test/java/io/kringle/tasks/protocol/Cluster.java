@@ -10,6 +10,7 @@ import io.kringle.fixtures.FakeCollections;
 import io.kringle.fixtures.LoneNode;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.protocol.ReplicationWireNumbers;
+import io.kringle.replication.service.ClientIdentities;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Endpoint;
@@ -99,7 +100,10 @@ final class Cluster {
                     },
                     codec,
                     collections);
-            tasks = new Tasks(new ServiceHost(bare, codec, new LoneNode(peer), mine), config);
+            tasks =
+                new Tasks(
+                    new ServiceHost(bare, codec, new LoneNode(peer), mine, ClientIdentities.OPEN),
+                    config);
             return new LoneNode(peer);
           });
       collections.started(mine);

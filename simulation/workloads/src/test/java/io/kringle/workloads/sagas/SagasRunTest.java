@@ -83,7 +83,8 @@ class SagasRunTest {
     @Override
     public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
       List<Item> puts = change.puts().stream().map(ForwardOrder::alter).toList();
-      return super.change(collection, new Change(puts, change.removed(), change.addsData()), done);
+      return super.change(
+          collection, new Change(puts, change.removed(), change.addsData(), change.token()), done);
     }
 
     private static Item alter(Item put) {
