@@ -152,7 +152,7 @@ public final class ReplicationWireNumbers {
         .addCarried(304, Merging.class)
         .addCarried(305, PastMerge.class)
         .addCarried(306, Stored.CollectionItem.class)
-        .add(307, Entry.Items.class)
+        .add(307, Entry.RowGroup.class)
         .addCarried(308, ItemCollections.Item.class)
         .addCarried(311, Entry.Tick.class)
         .add(312, Edit.Increment.class)

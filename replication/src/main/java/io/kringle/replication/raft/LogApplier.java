@@ -7,6 +7,7 @@ import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.EntryWriter;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.ring.Arc;
 import java.util.List;
@@ -121,7 +122,7 @@ public final class LogApplier {
     Entry next = entry;
     while (next instanceof Entry.Rows rows) {
       long index = advance(rows);
-      int added = rows.writeTo(batch, node.codec, range, index);
+      int added = EntryWriter.write(rows, index, range, node.codec, batch);
       compaction.applied(added);
       bytes += added;
       if (rows.marks().isPresent()) {

@@ -31,7 +31,7 @@ record TombstoneCollector(Replica replica, Overlay overlay) {
         overlay.take(ROW_BYTES + FieldRanges.bytes(row.key()));
 
         overlay.put(row.id(), row.key(), null, 0);
-        overlay.mark(overlay.marks().raisedBy(state));
+        overlay.mark(overlay.marks().raisedBy(state.index(), state.version()));
         overlay.freesSpace();
       }
     }

@@ -55,7 +55,7 @@ public final class Forgery {
                   entry.term(),
                   entry.time(),
                   entry.rows(),
-                  entry.items(),
+                  entry.groups(),
                   Optional.of(forgetful),
                   entry.hasValue(),
                   entry.isDelete())));

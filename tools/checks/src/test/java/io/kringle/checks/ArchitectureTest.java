@@ -127,7 +127,7 @@ final class ArchitectureTest {
   private static final String TYPES_OF_SUBJECTS =
       "io[.]kringle[.]replication[.](Records|Write|WriteOutcome|Edit|Versioned|KeyScan|UpdateAttempt|Transactions|Watch.*|Ledger.*|Backups|Item.*"
           + "|CollectionKind|CommandId|Suspen.*"
-          + "|messages[.](DataReply|ClientMessage[$](Locked|Restoring)|stored[.](StoredState|Intent|Attachment|Ledger.*|Receipt|RestoreMark|Collection.*|Counter.*|Stored[$].*|Entry[$](Put|Expire|Collect|.*Items|ChangeCollection|.*Restore.*))))([$].*)?";
+          + "|messages[.](DataReply|ClientMessage[$](Locked|Restoring)|stored[.](StoredState|Intent|Attachment|Ledger.*|Receipt|RestoreMark|Collection.*|Counter.*|Stored[$].*|LargeRecord)))([$].*)?";
 
   /** The members of shared types that concern one subject. */
   private static final String MEMBERS_OF_SUBJECTS =
@@ -217,7 +217,7 @@ final class ArchitectureTest {
         .contains(
             "RecordLeader",
             "Ledgers",
-            "Entry$Put",
+            "LargeRecord",
             "CollectionKind",
             "ClientMessage$Locked",
             "ArcMarks.hasTransactions");

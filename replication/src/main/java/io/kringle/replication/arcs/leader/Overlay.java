@@ -40,8 +40,8 @@ public final class Overlay {
 
   private final Deque<Pending> inOrder = new ArrayDeque<>();
 
-  /** The index of the last change of each collection. */
-  private final Map<Id, Long> collections = new HashMap<>();
+  /** The index of the last change of each group of rows. */
+  private final Map<Id, Long> groups = new HashMap<>();
 
   private ArcMarks marks = ArcMarks.NONE;
   private long markedAt;
@@ -49,7 +49,7 @@ public final class Overlay {
   private boolean hasEnded;
 
   private final List<Pending> draftRows = new ArrayList<>();
-  private final List<Entry.Items> draftItems = new ArrayList<>();
+  private final List<Entry.RowGroup> draftGroups = new ArrayList<>();
   private long draftBytes;
   private boolean addsData;
   private boolean freesSpace;
@@ -86,16 +86,16 @@ public final class Overlay {
     return latest.containsKey(key);
   }
 
-  /** Whether an unapplied entry changes the items of a collection. */
-  public boolean changes(Id collection) {
-    return collections.containsKey(collection);
+  /** Whether an unapplied entry changes a group of rows. */
+  public boolean changes(Id id) {
+    return groups.containsKey(id);
   }
 
-  /** Whether the unapplied entries change nothing but such collections. */
+  /** Whether the unapplied entries change nothing but such groups. */
   public boolean changesOnly(Predicate<Id> isAllowed) {
     return latest.isEmpty()
         && markedAt <= replica.applied()
-        && collections.keySet().stream().allMatch(isAllowed);
+        && groups.keySet().stream().allMatch(isAllowed);
   }
 
   /** Reads a row as the next entry will find it. */
@@ -160,10 +160,10 @@ public final class Overlay {
     pending.flags = RowChange.combine(pending.flags, flags);
   }
 
-  public void put(Entry.Items items) {
-    draftItems.add(items);
-    collections.put(items.collection(), lastIndex);
-    freesSpace |= !items.removed().isEmpty();
+  public void put(Entry.RowGroup group) {
+    draftGroups.add(group);
+    groups.put(group.id(), lastIndex);
+    freesSpace |= !group.removed().isEmpty();
   }
 
   public void mark(ArcMarks next) {
@@ -197,12 +197,12 @@ public final class Overlay {
             replica.term(),
             replica.clock.now(),
             List.of(rows),
-            draftItems.isEmpty() ? List.of() : draftItems,
+            draftGroups.isEmpty() ? List.of() : draftGroups,
             markedAt == lastIndex ? Optional.of(marks) : Optional.empty(),
             addsData,
             freesSpace));
     draftRows.clear();
-    draftItems.clear();
+    draftGroups.clear();
     draftBytes = 0;
     addsData = false;
     freesSpace = false;
@@ -219,8 +219,8 @@ public final class Overlay {
         rows.add(new DecodedRow(row.id, row.key, row.value));
       }
     }
-    if (!collections.isEmpty()) {
-      collections.values().removeIf(index -> index <= applied);
+    if (!groups.isEmpty()) {
+      groups.values().removeIf(index -> index <= applied);
     }
     return rows;
   }

@@ -35,10 +35,10 @@ public record ArcMarks(
   public static final String WHY_CLOSED = "closed until the restore from a backup is finished";
 
   /** Returns the marks after a tombstone is purged. */
-  public ArcMarks raisedBy(StoredState tombstone) {
+  public ArcMarks raisedBy(long index, long version) {
     return new ArcMarks(
-        Math.max(purgedIndex, tombstone.index()),
-        Math.max(purgedVersion, tombstone.version()),
+        Math.max(purgedIndex, index),
+        Math.max(purgedVersion, version),
         restore,
         reserved,
         hasTransactions);

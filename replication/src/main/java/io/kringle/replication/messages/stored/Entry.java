@@ -1,9 +1,6 @@
 package io.kringle.replication.messages.stored;
 
-import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
-import io.kringle.ring.Arc;
-import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -50,7 +47,7 @@ public sealed interface Entry extends Message {
    * their results, which a replica stores without reading anything.
    *
    * @param rows at most one for each key
-   * @param items in the order of their changes
+   * @param groups in the order of their changes
    * @param marks the new marks of the arc, if they have changed
    * @param isDelete whether the entry removes data
    */
@@ -58,57 +55,27 @@ public sealed interface Entry extends Message {
       long term,
       long time,
       List<RowChange> rows,
-      List<Items> items,
+      List<RowGroup> groups,
       Optional<ArcMarks> marks,
       boolean hasValue,
       boolean isDelete)
       implements Entry {
     public Rows {
       rows = List.copyOf(rows);
-      items = List.copyOf(items);
+      groups = List.copyOf(groups);
     }
 
     @Override
     public boolean changesRecords() {
-      return !rows.isEmpty() || !items.isEmpty();
-    }
-
-    /** Adds the changes within a range to a batch, and returns their approximate size. */
-    public int writeTo(ArcStorage.Batch batch, Codec codec, Arc range, long index) {
-      int bytes = 0;
-      for (int i = 0; i < rows.size(); i++) {
-        bytes += range.contains(rows.get(i).id()) ? rows.get(i).writeTo(batch) : 0;
-      }
-      for (int i = 0; i < items.size(); i++) {
-        bytes +=
-            range.contains(items.get(i).collection())
-                ? items.get(i).writeTo(batch, codec, index)
-                : 0;
-      }
-      return bytes;
+      return !rows.isEmpty() || !groups.isEmpty();
     }
   }
 
   /** Rows of one collection. They may be tiny and many, so they share their id and key prefix. */
-  record Items(Id collection, List<ItemCollections.Item> puts, List<String> removed) {
-    public Items {
+  record RowGroup(Id id, List<ItemCollections.Item> puts, List<String> removed) {
+    public RowGroup {
       puts = List.copyOf(puts);
       removed = List.copyOf(removed);
-    }
-
-    private int writeTo(ArcStorage.Batch batch, Codec codec, long index) {
-      String prefix = StorageKeys.ofCollectionItem(collection, "");
-      int bytes = 0;
-      for (ItemCollections.Item item : puts) {
-        Stored stored = new Stored.CollectionItem(index, item.value());
-        batch.putRecord(collection, prefix + item.key(), RecordChecksum.close(codec, stored));
-        bytes += item.key().length() + item.value().size();
-      }
-      for (String key : removed) {
-        batch.removeRecord(collection, prefix + key);
-        bytes += key.length();
-      }
-      return bytes;
     }
   }
 

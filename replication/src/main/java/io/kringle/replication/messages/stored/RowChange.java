@@ -1,7 +1,6 @@
 package io.kringle.replication.messages.stored;
 
 import io.kringle.common.Bytes;
-import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Id;
 
 /**
@@ -35,19 +34,5 @@ public record RowChange(Id id, String key, Bytes value, int flags) {
   /** Whether any of these flags is set. */
   public boolean has(int wanted) {
     return (flags & wanted) != 0;
-  }
-
-  int writeTo(ArcStorage.Batch batch) {
-    if (value.size() == 0) {
-      batch.removeRecord(id, key);
-    } else {
-      batch.putRecord(id, key, value);
-    }
-    if (has(INDEXED)) {
-      batch.putKey(key);
-    } else if (has(UNINDEXED)) {
-      batch.removeKey(key);
-    }
-    return Id.BYTES + key.length() + value.size();
   }
 }

@@ -255,7 +255,7 @@ public final class ArcCollections {
   public static int put(Overlay overlay, Id collection, ItemCollections.Change change) {
     int bytes = ENVELOPE_BYTES + (int) change.bytes();
     overlay.take(bytes);
-    overlay.put(new Entry.Items(collection, change.puts(), change.removed()));
+    overlay.put(new Entry.RowGroup(collection, change.puts(), change.removed()));
     return bytes;
   }
 
