@@ -3,8 +3,8 @@ package io.kringle.sim.faults;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WritePressure;
 import io.kringle.sim.FaultKind;
-import io.kringle.sim.RunContext;
 import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.RingContext;
 import io.kringle.sim.fleet.SimulatedMachine;
 import io.kringle.storage.memory.SimulatedDisk;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 
 /** Injects disk faults into a simulation: slow disks, write stalls, full disks and flipped bits. */
-record DiskFaults(RunContext context, Fleet ring) {
+record DiskFaults(RingContext context, Fleet ring) {
   private static final Duration FASTEST = Duration.ofMillis(5);
   private static final Duration SLOWEST = Duration.ofSeconds(1);
   private static final Duration MIN_DURATION = Duration.ofMillis(200);
@@ -94,6 +94,7 @@ record DiskFaults(RunContext context, Fleet ring) {
     boolean isLeft = ring.members().stream().anyMatch(SimulatedMachine::isLeaving);
     for (SimulatedMachine victim : some(1)) {
       if (!isLeft && ring.mayLoseDisk(victim)) {
+        context.repairs().diskIsDamaged();
         victim
             .disk()
             .rot(new SplittableRandom(context.faultRandom().word()))

@@ -124,6 +124,7 @@ record DiskRollbackFaults(RingContext context, Fleet ring) {
             .formatted(victim, copy.sequence()));
     victim.kill();
     copy.putBack();
+    context.repairs().diskIsDamaged();
     startSoon(victim);
     return true;
   }
@@ -140,6 +141,7 @@ record DiskRollbackFaults(RingContext context, Fleet ring) {
           mayForget(victim)
               && victim.disk().rotLog(new SplittableRandom(context.faultRandom().word()));
       if (isRotten) {
+        context.repairs().diskIsDamaged();
         context.log(victim + " has a bit flipped in its write-ahead log, and is killed");
         victim.kill();
         startSoon(victim);

@@ -59,7 +59,12 @@ public final class FleetFilter implements StackFilter {
     disk = Optional.empty();
     return context
         .filter()
-        .around(self, steps.map(checker -> checker.around(world)).orElse(world), node);
+        .around(
+            self,
+            steps
+                .map(checker -> checker.around(context.repairs().around(self, world)))
+                .orElse(world),
+            node);
   }
 
   @Override

@@ -48,6 +48,7 @@ public final class RingContext extends RunContext {
   private final boolean mayNeedCuts;
   private final Fleet fleet = new Fleet(this);
   private final OpenCalls calls = new OpenCalls(this);
+  private final RepairChecker repairs = new RepairChecker();
   private final SeededRandom faultRandom;
   private long faultEndNanos;
   private boolean haveFaultsEnded;
@@ -104,6 +105,10 @@ public final class RingContext extends RunContext {
   /** Returns a checker of the replicas of all running members. */
   public ReplicaChecker replicas() {
     return new ReplicaChecker(fleet, simulation().network());
+  }
+
+  public RepairChecker repairs() {
+    return repairs;
   }
 
   /** Returns whether an operator carries out procedures, instead of random faults of all kinds. */

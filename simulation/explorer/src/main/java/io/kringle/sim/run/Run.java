@@ -70,7 +70,7 @@ public record Run(List<Driver.Provider> drivers, boolean isLight, boolean hasPro
           if (context.violation().isEmpty()) {
             traffic.drivers().forEach(Driver::checkHistory);
           }
-          return abort;
+          return abort.or(context.repairs()::violation);
         });
     close(context);
     RunResult result = RunResult.of(context).withHistory(traffic.drivers().get(0).history());
