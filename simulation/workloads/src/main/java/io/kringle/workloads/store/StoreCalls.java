@@ -29,6 +29,7 @@ import io.kringle.testkit.history.Operation.SetExpiry;
 import io.kringle.testkit.history.Operation.Unknown;
 import io.kringle.testkit.history.Operation.Write;
 import io.kringle.testkit.history.Operation.Written;
+import io.kringle.workloads.Padding;
 import io.kringle.workloads.store.StoreHistory.Answer;
 import io.kringle.workloads.store.StoreHistory.Observation;
 import io.kringle.workloads.store.StoreHistory.Request;
@@ -106,7 +107,7 @@ final class StoreCalls {
   }
 
   private static Read seen(StoreEntry entry) {
-    return new Read(entry.version(), entry.text());
+    return new Read(entry.version(), entry.text().map(Padding::remove));
   }
 
   Request put(Application at, String key, Condition condition) {
@@ -137,7 +138,7 @@ final class StoreCalls {
         key,
         new Write(Optional.of(value), condition),
         timeToLive,
-        store(at).put(key, Bytes.utf8(value).array(), sent, timeToLive),
+        store(at).put(key, Bytes.utf8(Padding.add(value)).array(), sent, timeToLive),
         StoreCalls::outcome);
   }
 
@@ -272,7 +273,9 @@ final class StoreCalls {
 
   private static Observation input(String key, Optional<String> value) {
     return new Observation(
-        key, new Get(), value.<Outcome>map(Operation.Found::new).orElse(new Nothing()));
+        key,
+        new Get(),
+        value.map(Padding::remove).<Outcome>map(Operation.Found::new).orElse(new Nothing()));
   }
 
   private static List<Observation> with(List<Observation> inputs, Observation last) {
@@ -293,7 +296,7 @@ final class StoreCalls {
                 key,
                 current -> {
                   inputs.add(input(key, current));
-                  return Update.set(value.orElseThrow()).withoutExpiry();
+                  return Update.set(Padding.add(value.orElseThrow())).withoutExpiry();
                 });
     Write blind = new Write(value, new Always());
     Function<UpdateResult<StoreEntry>, List<Observation>> written =

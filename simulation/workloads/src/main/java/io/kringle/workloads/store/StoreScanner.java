@@ -16,6 +16,7 @@ import io.kringle.testkit.history.Operation.IfAbsent;
 import io.kringle.testkit.history.Operation.Nothing;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.testkit.history.Operation.Write;
+import io.kringle.workloads.Padding;
 import io.kringle.workloads.store.StoreHistory.Answer;
 import io.kringle.workloads.store.StoreHistory.Observation;
 import io.kringle.workloads.store.StoreHistory.Request;
@@ -142,7 +143,10 @@ final class StoreScanner {
       observed.add(
           scan.keysOnly()
               ? present(each.key())
-              : new Observation(each.key(), new Get(), new Read(each.version(), each.text())));
+              : new Observation(
+                  each.key(),
+                  new Get(),
+                  new Read(each.version(), each.text().map(Padding::remove))));
     }
     range.stream().filter(key -> !listed.contains(key)).forEach(key -> observed.add(absent(key)));
     return observed;

@@ -5,6 +5,7 @@ import io.kringle.common.Bytes;
 import io.kringle.sim.fleet.Application;
 import io.kringle.sim.fleet.RingContext;
 import io.kringle.testkit.history.Operation.Read;
+import io.kringle.workloads.Padding;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -60,7 +61,8 @@ final class StoreWatcher {
             .map(
                 entry ->
                     new Read(
-                        entry.version(), entry.value().map(value -> Bytes.of(value).toUtf8())));
+                        entry.version(),
+                        entry.value().map(value -> Padding.remove(Bytes.of(value).toUtf8()))));
     return observed.map(read::equals).orElse(read.value().isEmpty())
         ? Optional.empty()
         : Optional.of(

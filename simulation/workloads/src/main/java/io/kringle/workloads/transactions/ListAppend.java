@@ -10,6 +10,7 @@ import io.kringle.Update;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.sim.SeededRandom;
+import io.kringle.workloads.Padding;
 import io.kringle.workloads.transactions.ListTransaction.Append;
 import io.kringle.workloads.transactions.ListTransaction.Outcome;
 import io.kringle.workloads.transactions.ListTransaction.Read;
@@ -183,7 +184,7 @@ final class ListAppend {
   }
 
   private static String appended(String list, Append append) {
-    return list + append.element() + "\n";
+    return Padding.add(Padding.remove(list) + append.element() + "\n");
   }
 
   private void putIfVersion(ClientCall call, Append append) {
@@ -252,7 +253,7 @@ final class ListAppend {
       for (Step step : steps) {
         String key = name(step.key());
         StoreEntry entry = entries.getOrDefault(key, new StoreEntry(key, 0, Optional.empty()));
-        String text = entry.text().orElse("");
+        String text = Padding.remove(entry.text().orElse(""));
         if (step instanceof Append append) {
           byte[] value = Bytes.utf8(appended(text, append)).array();
           entries.put(key, new StoreEntry(key, entry.version(), Optional.of(value)));
