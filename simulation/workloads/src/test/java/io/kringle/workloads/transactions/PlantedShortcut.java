@@ -4,7 +4,6 @@ import io.kringle.replication.Edit;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.DataReply.WriteAllReply;
 import io.kringle.replication.messages.stored.OpId;
@@ -12,12 +11,14 @@ import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.records.RecordMessage;
 import io.kringle.replication.records.RecordMessage.WriteAll;
 import io.kringle.replication.records.RecordMessage.WriteRequest;
+import io.kringle.replication.transactions.TransactionMessage.AtomicReply;
 import io.kringle.replication.transactions.TransactionMessage.Validate;
 import io.kringle.replication.transactions.TransactionMessage.Validated;
-import io.kringle.ring.Message;
+import io.kringle.replication.transactions.TransactionMessage.WriteAtomically;
 import io.kringle.ring.Peer;
 import io.kringle.sim.WorldFilter;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,8 +46,6 @@ enum PlantedShortcut {
   /** A transaction that only reads does not validate. */
   READ_ONLY_READS_ONCE("the bank is inconsistent", ReadsOnce::new);
 
-  private static final Message LOCKED = new ClientMessage.Locked();
-
   /** A part of the violation that the shortcut must cause. */
   final String symptom;
 
@@ -64,7 +63,7 @@ enum PlantedShortcut {
 
   /** The bank is spared, because it would report a violation before the lists are checked. */
   private static boolean isSlow(long transaction, Tampering.Request request) {
-    return transaction % 4 == 0 && ((WriteRequest) request.message).key().startsWith("list/");
+    return transaction % 4 == 0 && request.key().startsWith("list/");
   }
 
   private static final class ReadPassesIntent extends Tampering {
@@ -114,7 +113,7 @@ enum PlantedShortcut {
             Duration.ZERO);
       } else if (request.edit() instanceof Edit.Settle settle
           && settle.step() == Edit.Settle.Step.APPLY
-          && ((WriteRequest) request.message).key().hashCode() % 2 == 0) {
+          && request.key().hashCode() % 2 == 0) {
         request.after(Duration.ofMillis(700), request::send);
       } else {
         request.send();
@@ -139,7 +138,14 @@ enum PlantedShortcut {
           && !prepare.others().isEmpty()
           && isSlow(prepare.transaction(), request)
           && waiting.add(request.client)) {
-        request.answer(new DataReply.WriteReply(new WriteOutcome.Written(1, false), 0));
+        WriteOutcome.Written written = new WriteOutcome.Written(1, false);
+        request.answer(
+            request.message instanceof WriteAtomically
+                ? new AtomicReply(
+                    AtomicReply.Verdict.WRITTEN,
+                    Collections.nCopies(request.writes().size(), written),
+                    0)
+                : new DataReply.WriteReply(written, 0));
         request.after(
             DELAY,
             () -> {
@@ -147,7 +153,7 @@ enum PlantedShortcut {
               request.send();
             });
       } else if (isLaterStep && waiting.contains(request.client)) {
-        request.answer(LOCKED);
+        request.refuse();
       } else {
         request.send();
       }
@@ -175,7 +181,7 @@ enum PlantedShortcut {
                     commit, new WriteRequest(op, Write.of(commit.key(), apply), commit.born(), 0))),
             reply -> reply instanceof WriteAllReply both ? both.each().get(0) : reply);
       } else if (committed.contains(settle.transaction())) {
-        request.answer(LOCKED);
+        request.refuse();
       } else {
         request.send();
       }

@@ -5,9 +5,16 @@ import io.kringle.common.Bytes;
 import io.kringle.node.Schemas;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Edit;
+import io.kringle.replication.Write;
+import io.kringle.replication.messages.ClientMessage.Locked;
+import io.kringle.replication.messages.DataReply.WriteAllReply;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.records.RecordMessage.WriteAll;
 import io.kringle.replication.records.RecordMessage.WriteRequest;
+import io.kringle.replication.records.RecordRows;
+import io.kringle.replication.transactions.TransactionMessage.WriteAtomically;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.ForwardingWorld;
 import io.kringle.ring.Id;
@@ -19,7 +26,9 @@ import io.kringle.routing.messages.RoutingMessage.Hop;
 import io.kringle.routing.messages.RoutingMessage.Reply;
 import io.kringle.sim.WorldFilter;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -60,17 +69,39 @@ abstract class Tampering implements WorldFilter {
       this.hop = hop;
     }
 
-    /** Returns the edit of a write, or else null. */
+    /** Returns the writes of the request, however they travel. */
+    List<Write> writes() {
+      if (message instanceof WriteAtomically together) {
+        return together.writes();
+      }
+      if (message instanceof WriteAll all) {
+        return all.writes().stream().map(WriteRequest::write).toList();
+      }
+      return message instanceof WriteRequest alone ? List.of(alone.write()) : List.of();
+    }
+
+    /** Returns the edit of the first write, or else null. A request has one step of a commit. */
     Edit edit() {
-      return message instanceof WriteRequest write ? write.write().edit().orElse(null) : null;
+      return writes().stream().findFirst().flatMap(Write::edit).orElse(null);
+    }
+
+    /** Returns the key of the first write. */
+    String key() {
+      return writes().get(0).key();
     }
 
     /** Returns a record as the receiver stores it now. */
     Optional<StoredState> stored(String key) {
-      return storages
-          .get(leader)
-          .record(Id.ofKey(key), key)
-          .flatMap(record -> RecordChecksum.open(codec, record))
+      Id id = Id.ofKey(key);
+      return RecordRows.scan(
+              codec,
+              storages.get(leader)::scan,
+              new Arc(id, id.next()),
+              Optional.empty(),
+              Integer.MAX_VALUE)
+          .stream()
+          .findFirst()
+          .flatMap(row -> RecordChecksum.open(codec, row.record()))
           .map(StoredState.class::cast);
     }
 
@@ -104,6 +135,14 @@ abstract class Tampering implements WorldFilter {
               hop.request(),
               hop.hops(),
               Bytes.of(codec.encode(other))));
+    }
+
+    /** Replies that the keys are locked, so that the client tries again. */
+    void refuse() {
+      answer(
+          message instanceof WriteAll all
+              ? new WriteAllReply(Collections.nCopies(all.writes().size(), new Locked()))
+              : new Locked());
     }
 
     /** Replies in place of the receiver. */
