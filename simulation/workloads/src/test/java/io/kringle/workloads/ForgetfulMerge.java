@@ -3,7 +3,6 @@ package io.kringle.workloads;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.StorageSpace;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.RecordChecksum;
@@ -21,7 +20,6 @@ import io.kringle.sim.WorldFilter;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -181,16 +179,14 @@ public final class ForgetfulMerge implements WorldFilter {
     }
   }
 
-  private final class Forgetting implements ArcStorage {
-    private final ArcStorage storage;
-
+  private final class Forgetting extends ForwardingStorage {
     Forgetting(ArcStorage storage) {
-      this.storage = storage;
+      super(storage);
     }
 
     @Override
     public Batch batch() {
-      return new Observed(storage.batch());
+      return new Observed(super.batch());
     }
 
     @Override
@@ -199,58 +195,18 @@ public final class ForgetfulMerge implements WorldFilter {
       observed
           .whole
           .filter(any -> observed.isAffected())
-          .ifPresent(whole -> observed.forget(storage.scan(whole, Optional.empty(), EVERYTHING)));
-      storage.commit(observed.batch, durable);
+          .ifPresent(whole -> observed.forget(scan(whole, Optional.empty(), EVERYTHING)));
+      super.commit(observed.batch, durable);
     }
 
     @Override
-    public List<Meta> metas() {
-      return storage.metas();
+    public void commitReplayable(Batch batch, Consumer<Result<Void>> written) {
+      super.commitReplayable(((Observed) batch).batch, written);
     }
 
     @Override
-    public List<LogEntry> log(long arc, long first, long last, int maxBytes) {
-      return storage.log(arc, first, last, maxBytes);
-    }
-
-    @Override
-    public Optional<Bytes> record(Id id, String key) {
-      return storage.record(id, key);
-    }
-
-    @Override
-    public List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes) {
-      return storage.scan(arc, after, maxBytes);
-    }
-
-    @Override
-    public void keys(String prefix, String from, Predicate<String> visitor) {
-      storage.keys(prefix, from, visitor);
-    }
-
-    @Override
-    public View view() {
-      return storage.view();
-    }
-
-    @Override
-    public long count(Arc arc) {
-      return storage.count(arc);
-    }
-
-    @Override
-    public StorageSpace space() {
-      return storage.space();
-    }
-
-    @Override
-    public long sequence() {
-      return storage.sequence();
-    }
-
-    @Override
-    public void close() {
-      storage.close();
+    public void commitAhead(Batch batch, Consumer<Result<Void>> durable) {
+      super.commitAhead(((Observed) batch).batch, durable);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.workloads.store;
 import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.RepairMessage.AuditReport;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
 import io.kringle.routing.messages.RoutingMessage;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +44,10 @@ class PlantedBugsTest {
     LOSS_AFTER_MERGE,
     MERGE_WITH_LOST_RESPONSES,
     LOST_INCREMENTS,
+    ABANDONED_PROPOSALS,
+    COLLECTED_TOMBSTONES,
+    POWER_CUTS,
+    OPEN_AUDIT,
     OLD_DISKS;
 
     RunResult run(long seed, WorldFilter bug, boolean isPlanted) {
@@ -67,6 +73,15 @@ class PlantedBugsTest {
             merge(
                 manyKeys.with(StoreDriver.CLIENTS, 1).with(StoreDriver.COUNTING_CLIENTS, 8),
                 Stage::isResponseToWrite);
+        case ABANDONED_PROPOSALS ->
+            StagedFaults.run(oneKey.with(StoreDriver.KEYS, 12), StagedFaults::abandonProposals);
+        case COLLECTED_TOMBSTONES ->
+            StagedFaults.run(
+                oneKey.with(StoreDriver.KEYS, 8), StagedFaults::killEachAfterCollection);
+        case POWER_CUTS -> StagedFaults.run(oneKey, StagedFaults::killAllAfterWrites);
+        case OPEN_AUDIT ->
+            losing(
+                oneKey, AuditReport.class::isInstance, StagedFaults::restartFollowersDuringAudit);
         case OLD_DISKS ->
             StoreDriver.WORKLOAD.run(
                 SeedSearch.hectic(seed, "disk-rollback", 3, 20)
@@ -84,10 +99,18 @@ class PlantedBugsTest {
     }
 
     private static RunResult merge(RunConfig config, Predicate<Message> isLost) {
-      AtomicBoolean isMerging = new AtomicBoolean();
+      return losing(config, isLost, StagedFaults::merge);
+    }
+
+    /** Runs a script that decides with a flag when some messages are lost. */
+    private static RunResult losing(
+        RunConfig config,
+        Predicate<Message> isLost,
+        BiConsumer<StagedFaults, AtomicBoolean> script) {
+      AtomicBoolean isLosing = new AtomicBoolean();
       WorldFilter lossy =
-          PlantedBugs.losing(config.filter(), message -> isMerging.get() && isLost.test(message));
-      return StagedFaults.run(config.with(lossy), stage -> stage.merge(isMerging));
+          PlantedBugs.losing(config.filter(), message -> isLosing.get() && isLost.test(message));
+      return StagedFaults.run(config.with(lossy), stage -> script.accept(stage, isLosing));
     }
 
     private static boolean isResponseToWrite(Message message) {
@@ -105,14 +128,18 @@ class PlantedBugsTest {
     CLOCK_OUTSIDE_THE_BOUND(Stage.SLOW_CLOCK, 2),
     TAKEOVER_WITHOUT_A_LOOK(Stage.LAGGARD, 1),
     VOTE_FOR_EVERY_CANDIDATE(Stage.LAGGARD, 1),
-    TOMBSTONE_COLLECTED_TOO_EARLY(Stage.MERGE, 1),
+    TOMBSTONE_COLLECTED_TOO_EARLY(Stage.COLLECTED_TOMBSTONES, 1),
     OPERATION_ID_FORGOTTEN(Stage.MERGE_WITH_LOST_RESPONSES, 1),
     INCREMENT_APPLIED_TWICE(Stage.LOST_INCREMENTS, 1),
     OLD_DISK_NOT_RECOGNISED(Stage.OLD_DISKS, 1),
     MERGED_TOO_EARLY(Stage.LOSS_AFTER_MERGE, 1),
     RECORD_FORGOTTEN_IN_A_MERGE(Stage.MERGE, 1),
     OUTCOMES_FORGOTTEN_IN_A_MERGE(Stage.MERGE_WITH_LOST_RESPONSES, 1),
-    WATCH_FORGOTTEN_IN_A_MERGE(Stage.MERGE, 1);
+    WATCH_FORGOTTEN_IN_A_MERGE(Stage.MERGE, 1),
+    CONFLICT_FROM_UNCOMMITTED_ROW(Stage.ABANDONED_PROPOSALS, 1),
+    OVERLAY_SURVIVES_ITS_TERM(Stage.ABANDONED_PROPOSALS, 2),
+    LOG_TRUNCATED_AHEAD_OF_WRITE_BACK(Stage.POWER_CUTS, 2),
+    AUDIT_DURING_REPLAY(Stage.OPEN_AUDIT, 1);
 
     final Stage stage;
     final long first;
@@ -141,6 +168,12 @@ class PlantedBugsTest {
         case RECORD_FORGOTTEN_IN_A_MERGE -> new ForgetfulMerge(CODEC, Forgotten.RECORD);
         case OUTCOMES_FORGOTTEN_IN_A_MERGE -> new ForgetfulMerge(CODEC, Forgotten.OUTCOMES);
         case WATCH_FORGOTTEN_IN_A_MERGE -> PlantedBugs.watchForgottenInAMerge(CODEC);
+        case CONFLICT_FROM_UNCOMMITTED_ROW ->
+            PlantedWritePathBugs.conflictFromUncommittedRow(CODEC);
+        case OVERLAY_SURVIVES_ITS_TERM -> PlantedWritePathBugs.overlaySurvivesItsTerm(CODEC);
+        case LOG_TRUNCATED_AHEAD_OF_WRITE_BACK ->
+            PlantedWritePathBugs.logTruncatedAheadOfWriteBack();
+        case AUDIT_DURING_REPLAY -> PlantedWritePathBugs.auditDuringReplay(CODEC);
       };
     }
 
@@ -156,6 +189,7 @@ class PlantedBugsTest {
         // Voters that keep their word for minutes elect no leader in time, as they should.
         case LEASE_FORGOTTEN_IN_A_RESTART ->
             !violation.startsWith("the simulated ring still failed");
+        case AUDIT_DURING_REPLAY -> violation.contains("no fault has damaged");
         default -> true;
       };
     }

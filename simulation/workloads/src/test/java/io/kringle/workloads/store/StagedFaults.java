@@ -196,6 +196,54 @@ final class StagedFaults implements Driver {
     restart(old);
   }
 
+  /** Cuts off the leader just before it proposes many writes, and lets it lead again later. */
+  void abandonProposals() {
+    SimulatedMachine old = leaderAmong(context.fleet().all());
+    context.fleet().cutOff(old, ELECTION.plusSeconds(1));
+    operate(List.of(old), 4 * BURST, Duration.ofMillis(1));
+    context.sleep(ELECTION);
+    burst(allBut(old));
+    burst(allBut(old));
+    context.sleep(ELECTION.multipliedBy(2));
+    burst(context.fleet().all());
+    burst(context.fleet().all());
+  }
+
+  /** Kills each node in turn, once the tombstones of a burst are collected. */
+  void killEachAfterCollection() {
+    for (SimulatedMachine machine : context.fleet().all()) {
+      burst(context.fleet().all());
+      context.sleep(ELECTION);
+      machine.kill();
+      context.sleep(ELECTION);
+      burst(allBut(machine));
+      machine.startIfDown();
+      context.sleep(ELECTION);
+    }
+  }
+
+  /** Kills all nodes at once, a few times, while their latest rows are only in memory. */
+  void killAllAfterWrites() {
+    for (int round = 0; round < 3; round++) {
+      burst(context.fleet().all());
+      context.fleet().all().forEach(StagedFaults::restart);
+      context.sleep(ELECTION);
+    }
+  }
+
+  /** Keeps an audit open with a flag for the network, writes, and restarts each follower. */
+  void restartFollowersDuringAudit(AtomicBoolean areReportsLost) {
+    areReportsLost.set(true);
+    context.sleep(ELECTION.multipliedBy(2));
+    burst(context.fleet().all());
+    context.sleep(ELECTION);
+    areReportsLost.set(false);
+    for (SimulatedMachine follower : allBut(leaderAmong(context.fleet().all()))) {
+      restart(follower);
+      context.sleep(ELECTION);
+    }
+  }
+
   /** Lets a node leave under load, so that arcs merge, while a flag is set for the network. */
   void merge(AtomicBoolean isMerging) {
     isMerging.set(true);
