@@ -41,7 +41,7 @@ public final class Replica implements Journal.Writer {
   public final PastSplits splits;
   public final ArcClock clock;
   final LeaseGrant lease;
-  final WriteBack writeBack;
+  final WriteBackTracker writeBack;
 
   private final StorageListener owner;
   private final List<Runnable> whenSaved = new ArrayList<>();
@@ -85,7 +85,7 @@ public final class Replica implements Journal.Writer {
     this.lease = new LeaseGrant(node.world);
     this.marks = meta.marks();
     this.copied = meta.copied();
-    this.writeBack = new WriteBack(this);
+    this.writeBack = new WriteBackTracker(this);
     this.term = RecoveryFence.termWithin(meta.configuration().generation(), meta.term());
     this.vote = meta.vote();
     this.commit = meta.applied();

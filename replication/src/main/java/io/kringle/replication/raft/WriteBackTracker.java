@@ -10,7 +10,7 @@ import io.kringle.replication.ArcStorage;
  * <p>Invariants: neither the stored applied index nor the base of the log exceeds {@link #written},
  * which is not before the applied configuration.
  */
-final class WriteBack {
+final class WriteBackTracker {
   /** Limits what a restart replays of the entries whose rows were written. */
   private static final long SAVE_AFTER_BYTES = 1 << 20;
 
@@ -20,7 +20,7 @@ final class WriteBack {
   private long savedAtBytes;
   private boolean isCheckpointDue;
 
-  WriteBack(Replica replica) {
+  WriteBackTracker(Replica replica) {
     this.replica = replica;
   }
 
