@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Finding;
 import io.kringle.Health;
 import io.kringle.Kringle;
+import io.kringle.KringleFuture;
 import io.kringle.RingHealth;
+import io.kringle.StoreChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,5 +173,43 @@ class FailingDiskTest {
 
     IntStream.range(0, 3).forEach(node -> assertThat(arcsLedBy(node)).isEqualTo(1));
     assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void whatIsOpenedWhileTheNodeRestartsIsNotOpenedAgain() {
+    Kringle node = ring.node(1);
+    ring.fullDisk(1, true);
+    write(4, 2);
+    ring.fullDisk(1, false);
+    ring.await(() -> ring.log(1).toString().contains("storage-reopening"), LIMIT);
+    List<List<String>> heard = new ArrayList<>();
+    List<KringleFuture<?>> opened = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      List<String> changes = new ArrayList<>();
+      List<String> messages = new ArrayList<>();
+      opened.add(
+          node.store()
+              .watch(
+                  "news",
+                  change -> {
+                    if (change instanceof StoreChange.Entry entry && entry.version() > 0) {
+                      changes.add(entry.key());
+                    }
+                  })
+              .thenRun(() -> heard.add(changes)));
+      opened.add(
+          node.topics()
+              .subscribe("news", message -> messages.add(message.text()))
+              .thenRun(() -> heard.add(messages)));
+      ring.run(Duration.ofMillis(2));
+    }
+    ring.await(() -> opened.stream().allMatch(each -> each.toCompletableFuture().isDone()), LIMIT);
+    ring.run(Duration.ofSeconds(10));
+
+    ring.get(client.store().put("news", "news"), LIMIT);
+    ring.get(client.topics().publish("news", "news"), LIMIT);
+    ring.run(Duration.ofSeconds(5));
+
+    assertThat(heard).hasSizeGreaterThan(100).containsOnly(List.of("news"));
   }
 }

@@ -42,6 +42,9 @@ final class LiveWatch implements StoreWatch {
   private volatile @Nullable Watch current;
   private volatile boolean closed;
 
+  /** Used in steps of the node only. */
+  private @Nullable ProtocolStack openedOn;
+
   /** Completes when the listener has processed the latest batch. Used in steps of the node only. */
   private CompletableFuture<Void> delivered = CompletableFuture.completedFuture(null);
 
@@ -68,6 +71,7 @@ final class LiveWatch implements StoreWatch {
   }
 
   private void open(ProtocolStack stack, Consumer<Result<Watch>> done) {
+    openedOn = stack;
     WatchListener events =
         (batch, taken) -> deliver(stack, batch.stream().map(LiveWatch::change).toList(), taken);
     StoreLayer.store(stack).watch(what, events).proceed(done, watch -> watch.whenAdmitted(done));
@@ -78,8 +82,13 @@ final class LiveWatch implements StoreWatch {
         calls
             .<Watch>ask(
                 (stack, done) -> {
-                  deliver(stack, List.of(new ArcReset(Arc.CIRCLE)), () -> {});
-                  open(stack, done);
+                  Watch known = current;
+                  if (known != null && stack.equals(openedOn)) {
+                    done.accept(Result.ok(known));
+                  } else {
+                    deliver(stack, List.of(new ArcReset(Arc.CIRCLE)), () -> {});
+                    open(stack, done);
+                  }
                 })
             .onLoop()
             .thenAccept(this::opened)

@@ -39,6 +39,9 @@ abstract class LiveConsumer {
   private volatile @Nullable Registration current;
   private volatile boolean closed;
 
+  /** Used in steps of the node only. */
+  private @Nullable ProtocolStack connectedOn;
+
   /** The subscription or the membership on one stack. */
   interface Registration {
     void close(Runnable done);
@@ -64,7 +67,24 @@ abstract class LiveConsumer {
   }
 
   private KringleFuture<Void> connect() {
-    return calls.<Registration>ask("subscribe", this::connect).onLoop().thenAccept(this::connected);
+    return calls
+        .<Registration>ask("subscribe", this::connectOnce)
+        .onLoop()
+        .thenAccept(this::connected);
+  }
+
+  private void connectOnce(ProtocolStack stack, Consumer<Result<Registration>> done) {
+    Registration known = current;
+    if (known != null && stack.equals(connectedOn)) {
+      done.accept(Result.ok(known));
+      return;
+    }
+    connect(
+        stack,
+        result -> {
+          connectedOn = result.isOk() ? stack : connectedOn;
+          done.accept(result);
+        });
   }
 
   private void connected(Registration connection) {

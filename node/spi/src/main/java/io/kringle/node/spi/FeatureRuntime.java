@@ -15,7 +15,10 @@ public interface FeatureRuntime {
   /** Connects to a new instance of the node. Called in its first step, before it joins the ring. */
   default void attach(ProtocolStack stack) {}
 
-  /** Restores subscriptions and similar state after a restarted instance has rejoined the ring. */
+  /**
+   * Restores subscriptions and similar state after a restarted instance has rejoined the ring.
+   * Those that the application has opened meanwhile are on the new instance already.
+   */
   default void restarted() {}
 
   /** Adds the metrics of the API. Called in a step of the node. */

@@ -57,6 +57,9 @@ final class LiveWorker implements Registration {
   /** The worker in the current instance of the node; null before the first. */
   private volatile @Nullable Registration current;
 
+  /** Used in steps of the node only. */
+  private @Nullable ProtocolStack openedOn;
+
   LiveWorker(
       NodeContext context,
       String queue,
@@ -87,6 +90,10 @@ final class LiveWorker implements Registration {
   }
 
   private void open(ProtocolStack stack) {
+    if (stack.equals(openedOn)) {
+      return;
+    }
+    openedOn = stack;
     Registration work = source.open(stack, concurrency, new Performer(stack));
     if (isClosed) {
       work.close();
