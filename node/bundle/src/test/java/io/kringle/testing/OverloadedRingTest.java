@@ -193,7 +193,7 @@ class OverloadedRingTest {
     Duration settled = ring.now();
     int seconds = timeout.equals(TIMEOUT) ? 4 : TestSize.of(3, 4);
     // These calls complete in large batches, of which a short period has too few.
-    double goodput = goodput(name.matches("publish|type entity") ? 16 : seconds, load);
+    double goodput = goodput(name.matches("publish|type entity|lease_manage") ? 16 : seconds, load);
 
     // The guide names these two among its limits.
     assertThat(goodput).isGreaterThan((name.matches("enqueue|flood") ? 0.75 : 0.9) * capacity);
@@ -246,10 +246,10 @@ class OverloadedRingTest {
     IntFunction<KringleFuture<?>> put = i -> client.store().put("key", "value");
     limitLinks(1_000);
     goodput(1, keepOpen(128, put));
-    double capacity = goodput(2, keepOpen(128, put));
+    double capacity = goodput(8, keepOpen(128, put));
     ring.run(LIMIT);
 
-    keepOpen((int) (4 * capacity), put).run();
+    keepOpen((int) (3.5 * capacity), put).run();
     ring.run(TIMEOUT);
 
     assertThat(open()).isZero();

@@ -127,6 +127,20 @@ final class Operations {
                 .transact(tx -> Stream.of("a", "b").forEach(key -> tx.put(at.name() + key, BYTES))),
         WRITE);
     add(
+        "store.commit without writes",
+        Scope.KEY,
+        at ->
+            at.client()
+                .store()
+                .commit(
+                    Map.of(
+                        at.name() + "a",
+                        WriteCondition.ABSENT,
+                        at.name() + "b",
+                        WriteCondition.ABSENT),
+                    List.of()),
+        READ);
+    add(
         "store.commit",
         Scope.KEY_WITH_ALL_ROLES,
         at ->

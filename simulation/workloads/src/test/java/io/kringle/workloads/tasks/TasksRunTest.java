@@ -28,7 +28,8 @@ class TasksRunTest {
     assertThat(report.violations()).isEmpty();
     Measurements counts = report.measurements();
     assertThat(counts.count(TaskChecker.ADDED)).isGreaterThan(108L * seeds);
-    assertThat(counts.count(TaskChecker.ATTEMPTS)).isGreaterThan(counts.count(TaskChecker.ADDED));
+    assertThat(counts.count(TaskChecker.ATTEMPTS))
+        .isGreaterThan(counts.count(TaskChecker.DONE) + counts.count(TaskChecker.DEAD));
     assertThat(counts.count(TaskChecker.DEAD)).isPositive();
     assertThat(counts.count(TaskChecker.LOST)).isZero();
   }
