@@ -43,7 +43,7 @@ public final class Overlay {
   /** The index of the last change of each group of rows. */
   private final Map<Id, Long> groups = new HashMap<>();
 
-  private ArcMarks marks = ArcMarks.NONE;
+  private ArcMarks marks;
   private long markedAt;
   private long lastIndex;
   private boolean hasEnded;
@@ -70,6 +70,7 @@ public final class Overlay {
 
   Overlay(Replica replica) {
     this.replica = replica;
+    this.marks = replica.marks();
   }
 
   /** Whether the next entry may change an id: the term lasts, and no pending split removes it. */

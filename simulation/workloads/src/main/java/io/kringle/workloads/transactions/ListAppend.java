@@ -10,7 +10,7 @@ import io.kringle.Update;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.sim.SeededRandom;
-import io.kringle.workloads.Padding;
+import io.kringle.sim.workload.Padding;
 import io.kringle.workloads.transactions.ListTransaction.Append;
 import io.kringle.workloads.transactions.ListTransaction.Outcome;
 import io.kringle.workloads.transactions.ListTransaction.Read;

@@ -1,4 +1,4 @@
-package io.kringle.workloads;
+package io.kringle.sim.workload;
 
 /**
  * Makes some values so large that the store keeps them in rows of their own. Histories record them
