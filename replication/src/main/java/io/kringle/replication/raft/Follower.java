@@ -28,6 +28,9 @@ public final class Follower {
   /** The log matches the leader's up to this index, in this term. */
   private long verified;
 
+  /** The leader has committed the verified entries up to this index. */
+  private long committed;
+
   private long round;
   private boolean replyDue;
 
@@ -49,6 +52,7 @@ public final class Follower {
   /** Resets the state of the previous term, as the new leader may have another log. */
   public void forgetTerm() {
     verified = 0;
+    committed = 0;
 
     round = 0;
     replica.lease.termEnded();
@@ -90,7 +94,7 @@ public final class Follower {
     round = Math.max(round, append.round());
     replyDue = true;
     consistency.committed(append.commit());
-    applier.commitTo(Math.min(append.commit(), verified));
+    committed = Math.max(committed, Math.min(append.commit(), verified));
     saved();
   }
 
@@ -214,8 +218,9 @@ public final class Follower {
     }
   }
 
-  /** Sends one reply for all appends that have become durable. */
+  /** Applies the committed entries that have become durable, and sends one reply for all. */
   public void saved() {
+    applier.commitTo(Math.min(committed, replica.log.durable()));
     if (replyDue && verified <= replica.log.durable() && replica.leader().isPresent()) {
       replyDue = false;
       reply(replica.leader().get(), true, verified, round);

@@ -18,7 +18,8 @@ import java.util.function.Consumer;
  * Stores the rows of committed entries, in log order. Changes of members and range take effect
  * here.
  *
- * <p>Invariants: applied ≤ commit, and both only grow, except when a snapshot begins.
+ * <p>Invariants: applied ≤ commit, and both only grow, except when a snapshot begins. An entry
+ * reaches the storage before its rows, so a replay of the whole log makes them consistent.
  */
 public final class LogApplier {
   private static final int BATCH_BYTES = 1 << 20;
@@ -72,6 +73,9 @@ public final class LogApplier {
 
   public void commitTo(long index) {
     if (index > replica.commit()) {
+      if (index > replica.log.savePoint().last()) {
+        replica.write(node.storage.batch());
+      }
       replica.committed(index);
       applyCommitted();
     }

@@ -124,7 +124,8 @@ public final class KeyWalk {
     Optional<StoredState> state = RecordRows.read(replica, reader, id, key);
     if (state.isEmpty()) {
       damaged = Optional.of(id);
-      return false;
+      // In a dry run, its value may only have missed the cache.
+      return !reader.equals(replica.node.storage);
     }
     return !isVisited.test(state.get()) || take(key, state.get());
   }

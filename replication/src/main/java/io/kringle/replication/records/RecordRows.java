@@ -1,6 +1,7 @@
 package io.kringle.replication.records;
 
 import io.kringle.common.Bytes;
+import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.replication.Reads;
@@ -24,8 +25,8 @@ import java.util.function.LongFunction;
 /**
  * Reads key-value records from their rows, and joins a {@link LargeRecord} with its values.
  *
- * <p>A value is missing only during the replay of a log, when nothing is served, or after an
- * operator has recovered an incomplete replica. The record then has no value.
+ * <p>A record whose value is missing counts as corrupt. That is no fault during the replay of a
+ * log, but then nothing is read.
  */
 public final class RecordRows {
   private RecordRows() {}
@@ -91,7 +92,18 @@ public final class RecordRows {
       return new RowRead<>(inline, false);
     }
     RowRead<Stored.Value> row = rows.apply(number);
-    return new RowRead<>(row.value().map(Stored.Value::bytes), row.isDamaged());
+    return new RowRead<>(row.value().map(Stored.Value::bytes), row.value().isEmpty());
+  }
+
+  /** Removes the records of an incomplete replica that lack a value. Reads the whole arc. */
+  static void mend(Replica replica, ArcStorage.Batch batch) {
+    replica
+        .node
+        .storage
+        .scanAll(replica.range(), Optional.empty(), 1 << 20)
+        .filter(row -> RecordChecksum.isLarge(row.record()))
+        .filter(row -> read(replica, row.id(), row.key()).isEmpty())
+        .forEach(row -> replica.node.keyIndex.removeRecord(batch, row.id(), row.key()));
   }
 
   /** The rows of a storage, or of a snapshot of it. */

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * after its sender has given up.
  */
 record AtomicWriter(ArcLeader leader, RecordLeader records, KnownIntents intents, KeyTurns turns) {
-  /** What a request keeps in memory for each key, beside its text. */
+  /** The estimated heap that a waiting request takes for each key, without the key itself. */
   private static final int KEY_BYTES = 128;
 
   void write(WriteAtomically request, String token, Consumer<Reply> done) {

@@ -125,7 +125,7 @@ public sealed interface TransactionMessage extends ClientMessage {
   /** The reply to {@link WriteAtomically}, with the outcome of each write if all took effect. */
   record AtomicReply(Verdict verdict, List<WriteOutcome.Written> outcomes, long applied)
       implements TransactionMessage, Reply {
-    /** What has become of the writes. */
+    /** Whether the writes were committed, and if not, why. */
     public enum Verdict {
       /** All have taken effect. If the outcomes are missing, the leader no longer knows them. */
       WRITTEN,

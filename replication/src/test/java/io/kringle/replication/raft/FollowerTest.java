@@ -74,11 +74,37 @@ final class FollowerTest {
     Write write = new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v")));
 
     append(LEADER, 1, 0, 0, 2, new Entry.Noop(1), ReplicaFixture.entry(1, write));
+    here.save();
 
     assertThat(here.replica.applied()).isEqualTo(2);
     assertThat(here.disk.reads()).isZero();
     assertThat(here.disk.keys()).containsExactly("k");
     assertThat(here.disk.records()).isEqualTo(1);
+  }
+
+  @Test
+  void anEntryThatArrivesCommittedIsAppliedOnlyOnceItIsOnDisk() {
+    append(
+        LEADER,
+        1,
+        0,
+        0,
+        1,
+        ReplicaFixture.entry(1, new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v")))));
+
+    assertThat(here.replica.applied()).isZero();
+    assertThat(answerTo(LEADER).commit()).isEqualTo(1);
+  }
+
+  @Test
+  void anEntryThatMustBeAppliedAtOnceIsWrittenToTheLogFirst() {
+    here.replica.append(
+        ReplicaFixture.entry(1, new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v")))));
+
+    here.applier.applyKnown(1, 1);
+
+    assertThat(here.disk.records()).isEqualTo(1);
+    assertThat(here.node.storage.log(ARC, 1, 1, 1)).hasSize(1);
   }
 
   @Test

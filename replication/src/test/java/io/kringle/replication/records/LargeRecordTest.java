@@ -149,6 +149,49 @@ final class LargeRecordTest {
     assertThat(cluster.replicasAgree()).isTrue();
   }
 
+  /** Removes the row of the value from the leader's replica. */
+  private Replica loseValue() {
+    send(put("k", LARGE));
+    cluster.run(Duration.ofSeconds(2));
+    Id id = Id.ofKey("k");
+    Replica replica = group("k").replica;
+    ArcStorage storage = replica.node.storage;
+    ArcStorage.Batch batch = storage.batch();
+    batch.removeRecord(
+        id, storage.scan(new Arc(id, id.next()), Optional.empty(), Integer.MAX_VALUE).get(1).key());
+    storage.commit(batch, result -> {});
+    return replica;
+  }
+
+  @Test
+  void aMissingValueIsRepaired() {
+    loseValue();
+
+    assertThat(read()).contains(LARGE);
+    assertThat(cluster.settles(Duration.ofMinutes(2))).isTrue();
+    assertThat(cluster.replicasAgree()).isTrue();
+  }
+
+  @Test
+  void aForcedRecoveryRemovesOnlyTheRecordsThatLackTheirValue() {
+    String whole =
+        IntStream.range(0, 100)
+            .mapToObj(i -> "key " + i)
+            .filter(key -> group(key).equals(group("k")))
+            .findFirst()
+            .orElseThrow();
+    send(put(whole, LARGE));
+    Replica replica = loseValue();
+    ArcStorage.Batch batch = replica.node.storage.batch();
+
+    RecordRows.mend(replica, batch);
+    replica.node.storage.commit(batch, result -> {});
+
+    assertThat(read()).isEmpty();
+    assertThat(RecordRows.read(replica, Id.ofKey(whole), whole).orElseThrow().value())
+        .contains(Bytes.utf8(LARGE));
+  }
+
   @Test
   void aScanJoinsEachRecordWithItsValueWithinItsLimit() {
     IntStream.range(0, 10).forEach(i -> send(put("key " + i, i + LARGE)));

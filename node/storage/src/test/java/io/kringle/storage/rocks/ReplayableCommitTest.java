@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
-/** What RocksDB sees of replayable commits. Its sequence number counts the written rows. */
+/** Tests when rows that the log could restore reach RocksDB, whose sequence number counts them. */
 final class ReplayableCommitTest {
   private final StepQueue steps = new StepQueue();
   private final List<Boolean> results = new ArrayList<>();
