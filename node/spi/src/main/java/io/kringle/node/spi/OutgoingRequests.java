@@ -62,7 +62,7 @@ public final class OutgoingRequests {
               "this node has sent too many " + what + ": " + usage, RETRY_AFTER));
     }
     boolean isCounted = inFlight.tryBegin();
-    CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    CompletableFuture<Boolean> isCancelled = new CompletableFuture<>();
     KringleFuture<T> result =
         calls.ask(
             operation,
@@ -70,16 +70,22 @@ public final class OutgoingRequests {
             exception,
             (stack, done) -> {
               Runnable withdraw = sender.send(stack, done);
-              var unused = cancelled.thenRun(() -> calls.enter(stack, withdraw));
+              var unused =
+                  isCancelled.thenAccept(
+                      is -> {
+                        if (is) {
+                          calls.enter(stack, withdraw);
+                        }
+                      });
             });
-    calls.whenCancelled(result, () -> cancelled.complete(null));
+    calls.whenCancelled(result, () -> isCancelled.complete(true));
     var unused =
         result
             .onLoop()
             .whenComplete(
                 (value, failure) -> {
-                  // A request that has ended is not withdrawn.
-                  cancelled.cancel(false);
+                  // A request that has ended is not withdrawn. A cancel() would cost a stack trace.
+                  isCancelled.complete(false);
                   end(charge, isCounted);
                 });
     return result;
