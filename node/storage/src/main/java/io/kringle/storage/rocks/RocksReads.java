@@ -61,6 +61,9 @@ final class RocksReads implements AutoCloseable {
   private volatile boolean closed;
   private boolean isReadingAhead;
 
+  /** The record that {@link #isCached} has just missed, which the next dry run need not look up. */
+  private @Nullable Bytes justMissed;
+
   RocksReads(
       RocksTables tables,
       RowCache rows,
@@ -73,11 +76,15 @@ final class RocksReads implements AutoCloseable {
   }
 
   boolean isCached(Reads reads) {
-    return CacheProbe.misses(reads, new FromCache(), 1).isEmpty();
+    FromCache probe = new FromCache(null);
+    boolean isCached = CacheProbe.misses(reads, probe, 1).isEmpty();
+    justMissed = probe.missing;
+    return isCached;
   }
 
   boolean prefetch(Reads reads, int maxLoads, Runnable loaded) {
-    FromCache probe = new FromCache();
+    FromCache probe = new FromCache(justMissed);
+    justMissed = null;
     List<Reads> missed = CacheProbe.misses(reads, probe, maxLoads);
     if (!missed.isEmpty()) {
       Load load = new Load(missed.size(), probe.hidden, loaded);
@@ -194,9 +201,24 @@ final class RocksReads implements AutoCloseable {
     /** The keys of the stored rows that scans have passed, but that dirty rows delete. */
     private Set<Bytes> hidden = Set.of();
 
+    /** The key of a record that is known to miss. */
+    private @Nullable Bytes missing;
+
+    FromCache(@Nullable Bytes missing) {
+      this.missing = missing;
+    }
+
     @Override
     protected Optional<Bytes> get(Table table, Bytes key) {
-      return withoutWaiting(table, key);
+      if (key.equals(missing)) {
+        throw new CacheMiss();
+      }
+      try {
+        return withoutWaiting(table, key);
+      } catch (CacheMiss miss) {
+        missing = key;
+        throw miss;
+      }
     }
 
     @Override

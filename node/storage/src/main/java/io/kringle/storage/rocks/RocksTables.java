@@ -28,6 +28,7 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.Holder;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -171,9 +172,14 @@ final class RocksTables implements AutoCloseable {
    * @throws CacheMiss if that is not possible
    */
   Optional<Bytes> getCached(Table table, Bytes key) throws RocksDBException {
+    // This tells a miss without an exception. It takes an error for an absence, which get does not.
+    Holder<byte[]> found = new Holder<>();
     byte[] value;
     try {
-      value = database.get(family(table), cacheOnly, key.array());
+      value =
+          database.keyMayExist(family(table), key.array(), found)
+              ? requireFound(found)
+              : database.get(family(table), cacheOnly, key.array());
     } catch (RocksDBException e) {
       if (isMiss(e)) {
         throw new CacheMiss();
@@ -185,6 +191,13 @@ final class RocksTables implements AutoCloseable {
       throw new CacheMiss();
     }
     return Optional.ofNullable(value).map(Bytes::of);
+  }
+
+  private static byte[] requireFound(Holder<byte[]> found) {
+    if (found.getValue() == null) {
+      throw new CacheMiss();
+    }
+    return found.getValue();
   }
 
   private static boolean isMiss(RocksDBException e) {
