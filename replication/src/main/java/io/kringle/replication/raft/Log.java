@@ -119,6 +119,10 @@ public final class Log {
     return termAt(last());
   }
 
+  long saved() {
+    return saved;
+  }
+
   long durable() {
     return durable;
   }

@@ -73,7 +73,7 @@ public final class LogApplier {
 
   public void commitTo(long index) {
     if (index > replica.commit()) {
-      if (index > replica.log.savePoint().last()) {
+      if (index > replica.log.saved()) {
         replica.write(node.storage.batch());
       }
       replica.committed(index);
