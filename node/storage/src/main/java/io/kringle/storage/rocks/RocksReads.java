@@ -210,7 +210,7 @@ final class RocksReads implements AutoCloseable {
 
     @Override
     protected Optional<Bytes> get(Table table, Bytes key) {
-      if (key.equals(missing)) {
+      if (missing != null && missing.equals(key)) {
         throw new CacheMiss();
       }
       try {
