@@ -243,7 +243,7 @@ final class OptimisticUpdate {
     }
   }
 
-  /** The replicas keep the expiry themselves, because a resent time to live would postpone it. */
+  /** The leader keeps the expiry itself, because a resent time to live would postpone it. */
   private Write writeFor(Entry current, Update<Bytes> update) {
     WriteCondition unchanged = WriteCondition.version(current.version());
     if (update.value().isEmpty()) {

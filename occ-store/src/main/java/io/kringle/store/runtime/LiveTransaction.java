@@ -163,7 +163,7 @@ final class LiveTransaction implements Transaction {
     }
   }
 
-  /** The replicas keep the expiry themselves, because a resent time to live would postpone it. */
+  /** The leader keeps the expiry itself, because a resent time to live would postpone it. */
   private Write replacement(String key, Update<byte[]> update) {
     StoreEntry current = current(key);
     Write earlier = writes.get(key);
