@@ -114,7 +114,7 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
         long end = some.from() + some.count();
         if (!tracker.isPast(end - 1)) {
           long from = tracker.skip(some.from(), end);
-          lane.execute(() -> handler.missed(new MissedMessages(topic, from, end - from)));
+          lane.execute(() -> report(new MissedMessages(topic, from, end - from)));
         }
       }
 
@@ -168,6 +168,12 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
                   }
                 }));
     return done;
+  }
+
+  private void report(MissedMessages gap) {
+    if (!isClosed()) {
+      handler.missed(gap);
+    }
   }
 
   /** Offers an anycast to the handler. The stage never fails. */

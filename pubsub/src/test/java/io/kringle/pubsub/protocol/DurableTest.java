@@ -3,6 +3,7 @@ package io.kringle.pubsub.protocol;
 import static io.kringle.pubsub.protocol.Cluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.MissedMessages;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.common.Failure;
@@ -11,6 +12,7 @@ import io.kringle.pubsub.messages.ConsumerMessage.Commit;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.protocol.Cluster.Node;
+import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -46,6 +48,29 @@ class DurableTest {
     assertThat(first.sequences).isEqualTo(numbers(1, 10));
     assertThat(second.sequences).isEqualTo(numbers(11, 30));
     assertThat(first.ends).isEmpty();
+  }
+
+  @Test
+  void aGapIsReportedAgainUntilTheMessageAfterItIsAcknowledged() {
+    Cluster cluster = Cluster.fixed(3, 5);
+    Taker first = cluster.nodes.get(1).subscribe(DURABLE).confirmed();
+    first.cancel();
+    publish(cluster, 10);
+    cluster.ledgers.trim(Id.ofKey(TOPIC), 8);
+
+    List<List<MissedMessages>> notices = new ArrayList<>();
+
+    for (int acknowledged : List.of(0, 1, 0)) {
+      Taker next = cluster.nodes.get(2).subscribe(DURABLE).holding().confirmed();
+      cluster.run(2);
+      next.done(acknowledged);
+      next.cancel();
+      cluster.run(2);
+      notices.add(next.missed);
+    }
+
+    List<MissedMessages> gap = List.of(new MissedMessages(TOPIC, 1, 7));
+    assertThat(notices).containsExactly(gap, gap, List.of());
   }
 
   @Test

@@ -21,7 +21,9 @@ final class DeliveryWindow {
 
   /** A delivered message that awaits its acknowledgement. */
   static final class Delivery {
+    /** The number of the message, or the start of the gap before it. */
     private final long sequence;
+
     private final int bytes;
     private boolean isDone;
     private @Nullable Delivery next;

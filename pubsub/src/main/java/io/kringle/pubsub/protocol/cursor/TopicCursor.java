@@ -61,6 +61,9 @@ final class TopicCursor {
   /** The first missed sequence number that has not been reported, or {@link #NONE}. */
   private long missedFrom = NONE;
 
+  /** The first of the reported gaps after the last delivery, or {@link #NONE}. */
+  private long reportedFrom = NONE;
+
   private boolean isOpen;
   private boolean isClosed;
   private boolean isReading;
@@ -164,9 +167,13 @@ final class TopicCursor {
     return next;
   }
 
-  /** Returns the sequence number up to which all messages are acknowledged or reported missed. */
+  /**
+   * Returns the sequence number up to which all messages are acknowledged or known to be missed. A
+   * notice has no acknowledgement, so only that of the next message proves that it has arrived.
+   */
   long doneUpTo() {
-    return outstanding.first(missedFrom == NONE ? next : missedFrom) - 1;
+    long undelivered = missedFrom == NONE ? next : missedFrom;
+    return outstanding.first(reportedFrom == NONE ? undelivered : reportedFrom) - 1;
   }
 
   void close() {
@@ -183,6 +190,7 @@ final class TopicCursor {
       long kept = epochs.lastKeptOf(epoch);
       next = Math.min(next - 1, kept) + 1;
       missedFrom = missedFrom < next ? missedFrom : NONE;
+      reportedFrom = reportedFrom < next ? reportedFrom : NONE;
       outstanding.dropAfter(kept);
       reassembler.drop();
       page.close();
@@ -276,7 +284,9 @@ final class TopicCursor {
     next = message.sequence() + 1;
     source.context().counters().delivered++;
     reassembler.drop();
-    var delivery = new DeliveryWindow.Delivery(message.sequence(), message.payload().size());
+    long first = reportedFrom == NONE ? message.sequence() : reportedFrom;
+    reportedFrom = NONE;
+    var delivery = new DeliveryWindow.Delivery(first, message.payload().size());
     outstanding.add(delivery);
     try {
       Event event = new Event(source.topic(), message.sequence(), message.payload());
@@ -348,6 +358,7 @@ final class TopicCursor {
   private void notifyMissed() {
     if (missedFrom != NONE) {
       MissedMessages missed = new MissedMessages(source.topic(), missedFrom, next - missedFrom);
+      reportedFrom = reportedFrom == NONE ? missedFrom : reportedFrom;
       missedFrom = NONE;
       try {
         subscriber.missed(missed);

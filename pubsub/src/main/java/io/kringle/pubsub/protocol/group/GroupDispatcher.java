@@ -196,7 +196,17 @@ public final class GroupDispatcher implements RelaySubscriber {
 
   @Override
   public void missed(MissedMessages missed) {
+    warnOfGap(missed.from(), missed.count());
     progress.skip(missed.from(), missed.from() + missed.count() - 1);
+  }
+
+  private void warnOfGap(long from, long count) {
+    LOG.warn(
+        "{} skips {} messages from number {} on, because the topic no longer retains them; add"
+            + " members, or raise the limits with 'kringle topic retain'",
+        name,
+        count,
+        from);
   }
 
   @Override
@@ -359,6 +369,7 @@ public final class GroupDispatcher implements RelaySubscriber {
       pending.setPayload(message, payload.get());
       dispatch();
     } else {
+      warnOfGap(message.sequence, 1);
       skip(message);
     }
   }

@@ -127,9 +127,16 @@ final class SubscriptionChecker implements TopicHandler {
     over = true;
   }
 
-  /** Unsubscribes. No message may arrive after the confirmation. */
+  /** Unsubscribes. No message may arrive after the outcome, which a restart can make a failure. */
   void cancel() {
-    subscription.ifPresent(begun -> context.onSuccess(begun.cancel(), done -> over = true));
+    subscription.ifPresent(
+        begun ->
+            context.follow(
+                node,
+                "a cancellation",
+                begun.cancel(),
+                done -> over = true,
+                failure -> over = true));
   }
 
   @Override
