@@ -235,6 +235,14 @@ public final class LeafSet {
     return id.isBetween(first, last.next()) || (isWholeRing() && !isDense());
   }
 
+  /**
+   * Whether the nodes around {@code id} are probably leaves. Unlike {@link #covers}, this holds for
+   * all ids in a small ring whose nodes happen to be close together.
+   */
+  public boolean isInSight(Id id) {
+    return isWholeRing() || covers(id);
+  }
+
   /** Whether the local density implies more than twice as many nodes as a full leaf set has. */
   private boolean isDense() {
     return peers.size() > 2 * 2 * perSide * span();

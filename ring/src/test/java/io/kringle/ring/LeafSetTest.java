@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Assume;
 import net.jqwik.api.ForAll;
@@ -189,5 +190,16 @@ class LeafSetTest {
   void rejectsOddLeafSetSize() {
     assertThatThrownBy(() -> LeafSet.alone(Ids.peer(Ids.id(1)), 3))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void everyIdIsInSightInASmallRingWhoseNodesAreCloseTogether() {
+    Id far = Id.fromWords(Long.MIN_VALUE, 0, 0);
+    List<Id> close =
+        LongStream.rangeClosed(1, SIZE + 1).mapToObj(i -> Id.fromWords(i, 0, 0)).toList();
+
+    assertThat(of(close.subList(0, 3)).covers(far)).isFalse();
+    assertThat(of(close.subList(0, 3)).isInSight(far)).isTrue();
+    assertThat(of(close).isInSight(far)).isFalse();
   }
 }

@@ -94,7 +94,7 @@ final class ConfigurationLookup {
   /** Queries the arc's owner and these members, then the nodes that they name. */
   void begin(List<Peer> members) {
     Id from = checks.from();
-    boolean inSight = node.ring.leafSet().isWholeRing() || node.ring.leafSet().covers(from);
+    boolean inSight = node.ring.leafSet().isInSight(from);
     authorities =
         inSight
             ? node.ring.leafSet().closest(from, node.config.replicas() + 1).stream()

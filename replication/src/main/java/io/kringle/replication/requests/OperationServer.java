@@ -214,7 +214,7 @@ public final class OperationServer {
    */
   private List<Peer> likelyReplicas(Id id) {
     LeafSet leaves = node.ring.leafSet();
-    if (!leaves.isWholeRing() && !leaves.covers(id)) {
+    if (!leaves.isInSight(id)) {
       return List.of();
     }
     List<Peer> near = leaves.closest(id, Integer.MAX_VALUE);

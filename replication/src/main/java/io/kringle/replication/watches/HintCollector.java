@@ -61,7 +61,8 @@ record HintCollector(OperationClient client) {
   private boolean isSmall(Cell cell) {
     LeafSet leaves = client.node.ring.leafSet();
     Arc arc = cell.arc();
-    return (leaves.isWholeRing() || (leaves.covers(arc.from()) && leaves.covers(arc.to())))
+    return leaves.isInSight(arc.from())
+        && leaves.isInSight(arc.to())
         && leaves.peers().stream().filter(leaf -> arc.contains(leaf.id())).count() < MAX_NODES;
   }
 

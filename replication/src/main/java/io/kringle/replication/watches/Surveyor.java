@@ -45,7 +45,7 @@ final class Surveyor {
 
   void serve(Survey request, Consumer<ClientMessage.Reply> done) {
     // A client must not make every node ask the whole ring.
-    if (count == MAX_WAITING || !node.ring.leafSet().covers(Cell.ROOT.centre())) {
+    if (count == MAX_WAITING || !node.ring.leafSet().isInSight(Cell.ROOT.centre())) {
       done.accept(new ClientMessage.Busy());
       return;
     }

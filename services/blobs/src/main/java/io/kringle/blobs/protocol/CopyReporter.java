@@ -241,7 +241,7 @@ final class CopyReporter {
   private boolean isNearby(int shard) {
     return isMember
         && (shard == CatalogShards.ALL.at(self().id())
-            || node.ring().leafSet().covers(CatalogShards.ALL.collection(shard)));
+            || node.ring().leafSet().isInSight(CatalogShards.ALL.collection(shard)));
   }
 
   private BitSet nearbyShards() {
