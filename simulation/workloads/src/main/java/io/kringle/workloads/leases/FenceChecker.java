@@ -42,6 +42,11 @@ final class FenceChecker {
     this.context = context;
   }
 
+  /** Forgets the writes to a ring that is replaced by a backup, which uses their versions again. */
+  void ringDestroyed() {
+    accepted.clear();
+  }
+
   void sent(String key, long token) {
     newestSent.merge(key, token, Math::max);
   }

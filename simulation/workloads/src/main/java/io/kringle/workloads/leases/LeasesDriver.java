@@ -161,6 +161,11 @@ public final class LeasesDriver implements Driver {
   }
 
   @Override
+  public void ringDestroyed(long backupNanos) {
+    fences.ringDestroyed();
+  }
+
+  @Override
   public void audit() {
     if (!context.isLight()) {
       orphans.measure();
