@@ -182,7 +182,7 @@ final class CopySupervisor {
   /** Returns the nodes around a blob's id, or empty while they are being looked up. */
   Optional<PlacementCandidates> candidates(BlobId id) {
     Id key = TrackerService.key(id);
-    if (node.ring().leafSet().covers(key)) {
+    if (node.ring().leafSet().isInSight(key)) {
       return Optional.of(PlacementCandidates.around(key, node.ring()));
     }
     if (candidates.putIfAbsent(id, Optional.empty()) == null) {
