@@ -3,6 +3,7 @@ package io.kringle.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Finding;
+import io.kringle.GroupOptions;
 import io.kringle.Health;
 import io.kringle.Kringle;
 import io.kringle.KringleFuture;
@@ -11,6 +12,8 @@ import io.kringle.StoreChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -211,5 +214,31 @@ class FailingDiskTest {
     ring.run(Duration.ofSeconds(5));
 
     assertThat(heard).hasSizeGreaterThan(100).containsOnly(List.of("news"));
+  }
+
+  @Test
+  void whatIsClosedWhileTheNodeRestartsCompletes() {
+    Kringle node = ring.node(1);
+    List<Supplier<KringleFuture<?>>> closers = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      closers.add(ring.get(node.topics().subscribe("news", message -> {}), LIMIT)::cancel);
+      closers.add(
+          ring.get(node.topics().join("news", "all", message -> {}, GroupOptions.DEFAULT), LIMIT)
+              ::leave);
+      closers.add(ring.get(node.store().watch("news", change -> {}), LIMIT)::cancel);
+    }
+    ring.fullDisk(1, true);
+    write(4, 2);
+    ring.fullDisk(1, false);
+    ring.await(() -> ring.log(1).toString().contains("storage-reopening"), LIMIT);
+
+    List<CompletableFuture<?>> closed = new ArrayList<>();
+    for (Supplier<KringleFuture<?>> closer : closers) {
+      closed.add(closer.get().toCompletableFuture());
+      ring.run(Duration.ofMillis(1));
+    }
+    ring.run(LIMIT);
+
+    assertThat(closed).allMatch(CompletableFuture::isDone);
   }
 }

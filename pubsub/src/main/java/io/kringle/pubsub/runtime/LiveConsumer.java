@@ -36,15 +36,23 @@ abstract class LiveConsumer {
 
   private final LiveTopics topics;
   private final String name;
-  private volatile @Nullable Registration current;
+  private volatile @Nullable Connection current;
   private volatile boolean closed;
-
-  /** Used in steps of the node only. */
-  private @Nullable ProtocolStack connectedOn;
 
   /** The subscription or the membership on one stack. */
   interface Registration {
     void close(Runnable done);
+  }
+
+  private record Connection(ProtocolStack stack, Registration registration) {
+    /** A stack that was replaced has ended the registration, and would never call back. */
+    void close(ProtocolStack running, Runnable done) {
+      if (running.equals(stack)) {
+        registration.close(done);
+      } else {
+        done.run();
+      }
+    }
   }
 
   LiveConsumer(LiveTopics topics, String topic, TopicHandler handler, String name) {
@@ -68,26 +76,21 @@ abstract class LiveConsumer {
 
   private KringleFuture<Void> connect() {
     return calls
-        .<Registration>ask("subscribe", this::connectOnce)
+        .<Connection>ask("subscribe", this::connectOnce)
         .onLoop()
         .thenAccept(this::connected);
   }
 
-  private void connectOnce(ProtocolStack stack, Consumer<Result<Registration>> done) {
-    Registration known = current;
-    if (known != null && stack.equals(connectedOn)) {
+  private void connectOnce(ProtocolStack stack, Consumer<Result<Connection>> done) {
+    Connection known = current;
+    if (known != null && stack.equals(known.stack())) {
       done.accept(Result.ok(known));
-      return;
+    } else {
+      connect(stack, result -> done.accept(result.map(opened -> new Connection(stack, opened))));
     }
-    connect(
-        stack,
-        result -> {
-          connectedOn = result.isOk() ? stack : connectedOn;
-          done.accept(result);
-        });
   }
 
-  private void connected(Registration connection) {
+  private void connected(Connection connection) {
     current = connection;
     if (closed) {
       var unused = disconnect();
@@ -137,12 +140,13 @@ abstract class LiveConsumer {
   final KringleFuture<Void> disconnect() {
     closed = true;
     topics.consumers().remove(this);
-    Registration ending = current;
+    Connection ending = current;
     current = null;
     return ending == null
         ? calls.expose(CompletableFuture.completedFuture(null))
         : calls
-            .<Boolean>cleanUp((stack, done) -> ending.close(() -> done.accept(Result.ok(true))))
+            .<Boolean>cleanUp(
+                (stack, done) -> ending.close(stack, () -> done.accept(Result.ok(true))))
             .onLoop()
             .thenApply(ended -> null);
   }
