@@ -87,6 +87,8 @@ final class ScopeIsolationHttpTest {
       shared.crowd();
       OWN.forEach(bare::store);
       OWN.forEach(shared::store);
+      bare.awaitCandidates();
+      shared.awaitCandidates();
 
       List<String> differences = new ArrayList<>();
       List<String> paged = new ArrayList<>();
@@ -198,6 +200,15 @@ final class ScopeIsolationHttpTest {
         writes.clear();
       }
       awaitListed("dead-letters/crew/" + names.get(MANY - 1));
+    }
+
+    /** A node that has just started a singleton becomes a candidate again only after a while. */
+    void awaitCandidates() {
+      Await.await()
+          .until(
+              () ->
+                  node.singletons().list(PREFIX, "", OWN.size()).await().stream()
+                      .allMatch(singleton -> singleton.candidates() == 1));
     }
 
     private void awaitListed(String topic) {
