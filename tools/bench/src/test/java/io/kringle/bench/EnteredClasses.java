@@ -60,7 +60,7 @@ final class EnteredClasses {
       marker.enable();
       return collect(machine, classFilter);
     } finally {
-      machine.process().destroyForcibly();
+      machine.process().destroyForcibly().waitFor();
     }
   }
 
