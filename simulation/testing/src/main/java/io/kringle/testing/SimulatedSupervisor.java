@@ -74,6 +74,11 @@ final class SimulatedSupervisor implements Supervisor {
     }
     member = false;
     calls.disconnect();
+    if (stopping) {
+      // The failed calls have let a stop proceed, whose next step the restart would drop.
+      joined.complete(null);
+      return;
+    }
     instance.reboot(between);
     var unused =
         start()
