@@ -73,8 +73,13 @@ final class ClaimChecker extends ForwardingCollections {
     if (response instanceof TaskMessage.PollResponse poll) {
       poll.assignments()
           .forEach(
-              each -> checker.retries.assigned(each.token(), each.body().toUtf8(), each.attempt()));
+              each -> checker.retries.assigned(each.token(), text(each.body()), each.attempt()));
     }
+  }
+
+  /** A body is a JSON string, and the drivers use no character that needs an escape. */
+  private static String text(Bytes body) {
+    return body.toUtf8().replace("\"", "");
   }
 
   private void removed(Id collection, Bytes item) {
