@@ -1,6 +1,5 @@
 package io.kringle.replication.protocol;
 
-
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.replication.Write;
