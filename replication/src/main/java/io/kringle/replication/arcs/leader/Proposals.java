@@ -57,7 +57,7 @@ public final class Proposals {
   }
 
   /**
-   * How a change is treated when the storage is short of space, or behind with its work.
+   * The admission rules of a change under low disk space or write pressure.
    *
    * @param addsData whether it is rejected when space has run out
    * @param isUrgent whether it must not wait behind a backlog of other data
