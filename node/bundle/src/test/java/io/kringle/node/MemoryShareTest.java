@@ -23,8 +23,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The memory limit of a node without a data directory. */
+@Isolated("it fills the memory limit that all nodes of the JVM share")
 @Tag("long")
 final class MemoryShareTest {
   private static final long LIMIT = (long) (Runtime.getRuntime().maxMemory() * 0.4);

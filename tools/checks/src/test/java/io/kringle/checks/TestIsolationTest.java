@@ -18,7 +18,9 @@ final class TestIsolationTest {
   private static final Pattern GLOBAL_STATE =
       Pattern.compile(
           "System\\.(set(Out|Err|In|Property)|gc)\\(|Appender(Base)?<|\\.setLevel\\("
-              + "|MemoryMXBean|getAllStackTraces|(Locale|TimeZone)\\.setDefault");
+              + "|MemoryMXBean|getAllStackTraces|(Locale|TimeZone)\\.setDefault"
+              // All in-memory storages of a JVM count towards one limit.
+              + "|\\(StorageSpace\\.Memory\\)");
 
   @Test
   void testsThatUseGlobalStateRunAlone() throws IOException {

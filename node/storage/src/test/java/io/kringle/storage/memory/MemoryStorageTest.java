@@ -9,8 +9,10 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.storage.contract.StorageContract;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The contract, kept in memory. */
+@Isolated("it reads the memory usage of all storages of the JVM")
 final class MemoryStorageTest extends StorageContract {
   @Override
   protected ArcStorage create() {
