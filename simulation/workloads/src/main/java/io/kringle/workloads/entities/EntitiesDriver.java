@@ -113,7 +113,7 @@ public final class EntitiesDriver implements Driver {
     sent.hasSequel = true;
     sent.isTransfer = true;
     int amount = context.random().between(1, MAX_AMOUNT);
-    track(sent, ask(node, key, new Journals.Transfer(sent.id, account(), amount)));
+    track(node, sent, ask(node, key, new Journals.Transfer(sent.id, account(), amount)));
   }
 
   private void schedule(Application node, String key) {
@@ -125,20 +125,21 @@ public final class EntitiesDriver implements Driver {
             + Duration.ofMillis((long) ((context.hasOperator() ? DRIFT : FAULTY_DRIFT) * millis))
                 .toNanos();
     Journals.Fire fire = new Journals.Fire(sent.id, earliest);
-    track(sent, ask(node, key, new Journals.Schedule(sent.id, millis, fire)));
+    track(node, sent, ask(node, key, new Journals.Schedule(sent.id, millis, fire)));
   }
 
   private void append(Application node, String key, boolean hasReply) {
     Sent sent = checker.add(key, bursts);
     KringleFuture<Tail> reply =
         ask(node, key, hasReply ? new Journals.Append(sent.id, 0) : new Journals.Mute(sent.id));
-    track(sent, reply);
+    track(node, sent, reply);
     Operation.Invocation write = new Operation.Write(value(sent.id), new Operation.Always());
-    record(key, write, reply, tail -> new Operation.Written(tail.size()));
+    record(node, key, write, reply, tail -> new Operation.Written(tail.size()));
   }
 
   private void read(Application node, String key) {
     record(
+        node,
         key,
         new Operation.Get(),
         ask(node, key, new Journals.Read()),
@@ -153,8 +154,10 @@ public final class EntitiesDriver implements Driver {
     return node.kringle().entities().of(Journals.TYPE).ref(key).ask(command);
   }
 
-  private void track(Sent sent, KringleFuture<Tail> reply) {
-    context.onOutcome(
+  private void track(Application node, Sent sent, KringleFuture<Tail> reply) {
+    context.follow(
+        node,
+        "the " + sent,
         reply,
         tail -> {
           sent.acknowledgedNanos = context.now();
@@ -171,6 +174,7 @@ public final class EntitiesDriver implements Driver {
   }
 
   private void record(
+      Application node,
       String key,
       Operation.Invocation call,
       KringleFuture<Tail> reply,
@@ -180,7 +184,9 @@ public final class EntitiesDriver implements Driver {
     Function<Operation.Outcome, Operation> ended =
         result -> new Operation(index, key, call, result, began, context.now());
     history.add(ended.apply(new Operation.Unknown()));
-    context.onOutcome(
+    context.follow(
+        node,
+        "a command to " + key,
         reply,
         tail -> history.set(index, ended.apply(outcome.apply(tail))),
         failure -> {
