@@ -28,8 +28,8 @@ public final class Id implements Comparable<Id> {
 
   private static final HexFormat HEX = HexFormat.of();
 
-  /** A prototype: cloning it costs a third of creating a new digest. */
-  private static final MessageDigest SHA_1 = sha1();
+  /** A digest keeps nothing between hashes. Creating or cloning one would allocate 400 bytes. */
+  private static final ThreadLocal<MessageDigest> SHA_1 = ThreadLocal.withInitial(Id::sha1);
 
   private final long high;
   private final long middle;
@@ -47,14 +47,7 @@ public final class Id implements Comparable<Id> {
   }
 
   public static Id hash(byte[] bytes) {
-    if (bytes.length <= ShortKeyHash.MAX_BYTES) {
-      return ShortKeyHash.of(bytes);
-    }
-    try {
-      return fromBytes(((MessageDigest) SHA_1.clone()).digest(bytes), 0);
-    } catch (CloneNotSupportedException impossible) {
-      throw new AssertionError("this JVM cannot clone a SHA-1 digest", impossible);
-    }
+    return fromBytes(SHA_1.get().digest(bytes), 0);
   }
 
   private static MessageDigest sha1() {
