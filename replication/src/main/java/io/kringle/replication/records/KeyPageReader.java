@@ -20,6 +20,9 @@ import java.util.function.BiPredicate;
 
 /** Reads one key range's share of a page of a scan in key order, at the range's leader. */
 final class KeyPageReader {
+  /** Other arcs' keys fill a page too, so a walk passes only a page of keys and this margin. */
+  private static final int SPARE_KEYS = 32;
+
   private final Replica replica;
   private final RecordMessage.ScanRequest request;
   private final List<String> expired;
@@ -64,6 +67,7 @@ final class KeyPageReader {
     boolean withValues = !request.keysOnly() && !request.countOnly();
     KeyWalk walk =
         new KeyWalk(replica, ids, request.countOnly() ? limit : share(), withValues, each);
+    walk.limitKeys(request.countOnly() ? Integer.MAX_VALUE : limit + SPARE_KEYS);
     return request.withAlarms() ? walk.withAlarms() : walk;
   }
 

@@ -40,6 +40,7 @@ public final class KeyWalk {
   private final boolean withValues;
   private final BiPredicate<String, StoredState> each;
   private Predicate<StoredState> isVisited = StoredState::isIndexed;
+  private int maxKeys = MAX_KEYS;
   private int keys;
   private int records;
   private int readBytes;
@@ -67,6 +68,11 @@ public final class KeyWalk {
   KeyWalk withAlarms() {
     isVisited = StoredState::isInKeyIndex;
     return this;
+  }
+
+  /** Ends the walk after at most this many keys of any arcs. */
+  void limitKeys(int count) {
+    maxKeys = Math.min(count, MAX_KEYS);
   }
 
   /**
@@ -111,7 +117,7 @@ public final class KeyWalk {
 
   /** Returns false if the key must wait for the next request. */
   private boolean visit(StorageReader reader, String key) {
-    if (keys++ >= MAX_KEYS || readBytes >= MAX_READ_BYTES) {
+    if (keys++ >= maxKeys || readBytes >= MAX_READ_BYTES) {
       return false;
     }
     Id id = Id.ofKey(key);

@@ -156,6 +156,17 @@ class KeyScanTest {
   }
 
   @Test
+  void theLeaderOfANarrowRangePassesLittleMoreThanAPageOfKeys() {
+    grow(1);
+    put(keys("k/", 3_000));
+    Cluster.Node at = cluster.live().get(0);
+    RecordMessage.ScanRequest request =
+        new RecordMessage.ScanRequest(Id.ZERO, Id.ZERO.next(), "k/", "", 10, false, false, false);
+
+    assertThat(rowsReadBy(() -> at.askLeader(Id.ZERO, request))).isBetween(10L, 50L);
+  }
+
+  @Test
   void aPageHasAtMostFourMebibytes() {
     grow(2);
     List<String> keys = write(keys("k", 7), key -> Optional.of(Bytes.of(new byte[800_000])));

@@ -177,7 +177,6 @@ public final class Proposals {
 
   /** Returns the pressure from which a change must wait. */
   private static WritePressure delayingPressure(Demand demand) {
-
     return demand.addsData() && !demand.isUrgent() ? WritePressure.HIGH : WritePressure.STALLED;
   }
 
