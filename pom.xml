@@ -878,8 +878,9 @@
               <signaturesFiles>
                 <signaturesFile>${root.dir}/tools/lint/forbidden-apis/protocols.txt</signaturesFile>
               </signaturesFiles>
-              <!-- The edges, where protocols meet sockets, disks and keys; and Subnet, which looks up no name. -->
+              <!-- The edges, where protocols meet sockets, disks and keys; Subnet, which looks up no name; and Sha1, whose result depends on no thread. -->
               <excludes>
+                <exclude>io/kringle/ring/Sha1.class</exclude>
                 <exclude>io/kringle/ring/Subnet.class</exclude>
                 <exclude>io/kringle/transport/dns/**</exclude>
                 <exclude>io/kringle/transport/identity/**</exclude>

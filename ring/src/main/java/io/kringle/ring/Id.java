@@ -2,8 +2,6 @@ package io.kringle.ring;
 
 import io.kringle.common.BigEndian;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 
@@ -28,9 +26,6 @@ public final class Id implements Comparable<Id> {
 
   private static final HexFormat HEX = HexFormat.of();
 
-  /** A digest keeps nothing between hashes. Creating or cloning one would allocate 400 bytes. */
-  private static final ThreadLocal<MessageDigest> SHA_1 = ThreadLocal.withInitial(Id::sha1);
-
   private final long high;
   private final long middle;
   private final int low;
@@ -47,15 +42,7 @@ public final class Id implements Comparable<Id> {
   }
 
   public static Id hash(byte[] bytes) {
-    return fromBytes(SHA_1.get().digest(bytes), 0);
-  }
-
-  private static MessageDigest sha1() {
-    try {
-      return MessageDigest.getInstance("SHA-1");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new AssertionError("this JVM does not support SHA-1", impossible);
-    }
+    return fromBytes(Sha1.of(bytes), 0);
   }
 
   /** Returns a uniformly random id. */
