@@ -38,6 +38,7 @@ class BadRequestsTest {
     processes = new Processes(directory);
     node = processes.start("a");
     web = new Web(node);
+    Await.await().until(() -> web.get("/readyz").statusCode() == 200);
   }
 
   @AfterAll
@@ -47,7 +48,8 @@ class BadRequestsTest {
 
   @AfterEach
   void theNodeStays() {
-    assertThat(web.get("/healthz").statusCode()).isEqualTo(200);
+    HttpResponse<String> health = web.get("/healthz");
+    assertThat(health.statusCode()).as(health.body()).isEqualTo(200);
     assertThat(node.isAlive()).isTrue();
   }
 
