@@ -200,7 +200,7 @@ public final class RaftGroup implements RoleTransitions {
             consistency,
             member -> new SnapshotSender(replica, applier, transfers, member),
             lead -> new MembershipChanger(replica, lead));
-    ArcLeader leader = new ArcLeader(replica, leadership, subjects.duties);
+    ArcLeader leader = new ArcLeader(replica, leadership, audit, subjects.duties);
     leading = Optional.of(leadership);
     serving = Optional.of(leader);
     leadership.begin();

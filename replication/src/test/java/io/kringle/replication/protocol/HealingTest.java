@@ -70,6 +70,22 @@ final class HealingTest {
   }
 
   @Test
+  void auditThatOutlastsItsTimeoutStillRepairs() {
+    grow(3);
+    followerOf("key 7").disk.rot("key 7");
+    for (Cluster.Node node : cluster.live()) {
+      node.disk.cache.loadTime = AUDITS.multipliedBy(3);
+      node.disk.cache.evict("key 7");
+    }
+    // Every reading is slow, as that of a large arc is.
+    for (int second = 0; second < 600 && !cluster.replicasAgree(); second++) {
+      cluster.live().forEach(node -> node.disk.cache.evict("key 7"));
+      cluster.run(Duration.ofSeconds(1));
+    }
+    assertThat(cluster.live()).anyMatch(node -> node.replication.stats().damaged() > 0);
+  }
+
+  @Test
   void auditRestoresRecordMissingOnFollower() {
     grow(3);
     followerOf("key 7").disk.forget("key 7");

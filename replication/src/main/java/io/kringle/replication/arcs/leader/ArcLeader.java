@@ -1,6 +1,7 @@
 package io.kringle.replication.arcs.leader;
 
 import io.kringle.replication.Reads;
+import io.kringle.replication.arcs.transfer.Audit;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.RepairMessage.AuditReport;
@@ -33,14 +34,17 @@ public final class ArcLeader {
   private final ClockCheckpointer checkpointer;
 
   public ArcLeader(
-      Replica replica, Leadership leadership, List<Function<ArcLeader, LeaderDuty>> factories) {
+      Replica replica,
+      Leadership leadership,
+      Audit audit,
+      List<Function<ArcLeader, LeaderDuty>> factories) {
     this.replica = replica;
     this.leadership = leadership;
     this.reads = leadership.reads;
     this.overlay = new Overlay(replica);
     this.proposals = new Proposals(replica, leadership.members, overlay);
     this.sweep = new Sweeper(replica, leadership, duties);
-    this.auditor = new Auditor(replica, leadership);
+    this.auditor = new Auditor(replica, leadership, audit);
     this.checkpointer = new ClockCheckpointer(replica, leadership, this::hasDeadline);
     factories.forEach(factory -> duties.add(factory.apply(this)));
   }

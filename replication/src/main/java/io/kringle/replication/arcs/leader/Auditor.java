@@ -2,6 +2,7 @@ package io.kringle.replication.arcs.leader;
 
 import io.kringle.common.Timer;
 import io.kringle.common.io.Logs;
+import io.kringle.replication.arcs.transfer.Audit;
 import io.kringle.replication.arcs.transfer.Digests;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.RepairMessage;
@@ -32,12 +33,15 @@ final class Auditor {
   private final Replica replica;
   private final ReplicationContext node;
   private final Leadership leadership;
+  private final Audit local;
   private final Map<Id, List<Long>> reports = new TreeMap<>();
   private Timer timer = Timer.NONE;
   private long round;
+  private long begunNanos;
   private boolean isOpen;
 
-  Auditor(Replica replica, Leadership leadership) {
+  Auditor(Replica replica, Leadership leadership, Audit local) {
+    this.local = local;
     this.replica = replica;
     this.leadership = leadership;
     this.node = replica.node;
@@ -62,7 +66,8 @@ final class Auditor {
       reports.clear();
       round = node.world.random().nextLong();
       isOpen = true;
-      timer = node.world.after(timeout(), this::judge);
+      begunNanos = node.world.now();
+      timer = node.world.after(timeout(), this::timedOut);
       replica.append(new Entry.Audit(replica.term(), round));
     } else {
       scheduleNext();
@@ -75,6 +80,24 @@ final class Auditor {
     return half.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : half;
   }
 
+  /** The time to read grows with the arc, so no fixed timeout may cut the reading short. */
+  private void timedOut() {
+    if (local.isReading()) {
+      timer = node.world.after(timeout(), this::timedOut);
+    } else {
+      judge();
+    }
+  }
+
+  /** Gives the other members twice the time that this one has needed, if that is more. */
+  private void awaitOthers() {
+    Duration needed = Duration.ofNanos(node.world.now() - begunNanos);
+    if (needed.multipliedBy(2).compareTo(timeout()) > 0) {
+      timer.cancel();
+      timer = node.world.after(needed, this::judge);
+    }
+  }
+
   void onDigests(Peer from, RepairMessage.AuditReport report) {
     if (isOpen && report.round() == round && replica.configurations.applied().votes(from)) {
       reports.put(from.id(), report.digests());
@@ -84,6 +107,8 @@ final class Auditor {
       if (all) {
         timer.cancel();
         judge();
+      } else if (from.equals(node.self())) {
+        awaitOthers();
       }
     }
   }

@@ -48,6 +48,11 @@ public final class Audit {
     begun.next();
   }
 
+  /** Whether this replica is still reading its records. */
+  public boolean isReading() {
+    return reading.isPresent();
+  }
+
   public void end() {
     reading.ifPresent(Reading::close);
     reading = Optional.empty();
