@@ -55,6 +55,23 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The auction's entities. A client needs none of the other samples' dependencies. -->
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-samples</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- AuctionUpdateTest starts servers. -->
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-cli</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The tests start members. -->
     <dependency>
       <groupId>io.kringle</groupId>

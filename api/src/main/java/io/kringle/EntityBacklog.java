@@ -30,12 +30,14 @@ public record EntityBacklog(List<Timer> timers, List<Message> messages) {
    * A message that its receiver has not acknowledged.
    *
    * @param id identifies it for {@link KringleEntities#dropMessage}
-   * @param type the type of the receiver
-   * @param key the key of the receiver
+   * @param receiver {@code entity}, {@code queue} or {@code topic}
+   * @param name the type of the entity, or the name of the queue or topic
+   * @param key the key of the entity; otherwise empty
    * @param age the time since it was sent
    * @param command serialized
    */
   // Justification: the array is passed on once, and these records are never compared.
   @SuppressWarnings("ArrayRecordComponent")
-  public record Message(long id, String type, String key, Duration age, byte[] command) {}
+  public record Message(
+      long id, String receiver, String name, String key, Duration age, byte[] command) {}
 }

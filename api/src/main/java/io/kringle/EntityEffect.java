@@ -16,6 +16,8 @@ import java.util.Optional;
  * @param response the reply to the caller
  * @param messages to other entities, in order
  * @param timers changes of timers, in order
+ * @param tasks to enqueue, in order
+ * @param publications messages to topics, in order
  * @param <S> the state
  * @param <C> the commands
  * @param <R> the replies
@@ -26,7 +28,9 @@ public record EntityEffect<S, C, R>(
     boolean isDeleted,
     Optional<R> response,
     List<Message<?>> messages,
-    List<Timer<C>> timers) {
+    List<Timer<C>> timers,
+    List<Output<?>> tasks,
+    List<Output<?>> publications) {
   /** The maximum delay of a timer. */
   public static final Duration MAX_DELAY = Duration.ofDays(3_650);
 
@@ -34,6 +38,8 @@ public record EntityEffect<S, C, R>(
   public EntityEffect {
     messages = List.copyOf(messages);
     timers = List.copyOf(timers);
+    tasks = List.copyOf(tasks);
+    publications = List.copyOf(publications);
   }
 
   /**
@@ -65,15 +71,32 @@ public record EntityEffect<S, C, R>(
     }
   }
 
+  /**
+   * A task for a queue, or a message for a topic.
+   *
+   * @param name of the queue or topic
+   * @param <T> the declared type of the value
+   */
+  public record Output<T>(String name, Class<T> type, T value) {
+    /** Validates the arguments. */
+    public Output {
+      EntityType.check("the name of a queue or topic", name, Names.MAX_BYTES);
+      Objects.requireNonNull(type, "the type is null");
+      Objects.requireNonNull(value, "the value is null");
+    }
+  }
+
   /** Returns the effect that does nothing. Pass it to a handler to test that without a node. */
   public static <S, C, R> EntityEffect<S, C, R> none(String key) {
-    return new EntityEffect<>(key, Optional.empty(), false, Optional.empty(), List.of(), List.of());
+    return new EntityEffect<>(
+        key, Optional.empty(), false, Optional.empty(), List.of(), List.of(), List.of(), List.of());
   }
 
   /** Stores a new state of at most {@link EntityType#MAX_VALUE_BYTES}. */
   public EntityEffect<S, C, R> persist(S state) {
     Objects.requireNonNull(state, "the state is null");
-    return new EntityEffect<>(key, Optional.of(state), false, response, messages, timers);
+    return new EntityEffect<>(
+        key, Optional.of(state), false, response, messages, timers, tasks, publications);
   }
 
   /**
@@ -81,13 +104,15 @@ public record EntityEffect<S, C, R>(
    * those that this effect starts. Messages that were sent are still delivered.
    */
   public EntityEffect<S, C, R> delete() {
-    return new EntityEffect<>(key, Optional.empty(), true, response, messages, timers);
+    return new EntityEffect<>(
+        key, Optional.empty(), true, response, messages, timers, tasks, publications);
   }
 
   /** Replies to an {@link EntityRef#ask}. Without one, the reply is dropped. */
   public EntityEffect<S, C, R> reply(R reply) {
     Objects.requireNonNull(reply, "the reply is null");
-    return new EntityEffect<>(key, newState, isDeleted, Optional.of(reply), messages, timers);
+    return new EntityEffect<>(
+        key, newState, isDeleted, Optional.of(reply), messages, timers, tasks, publications);
   }
 
   /**
@@ -99,7 +124,8 @@ public record EntityEffect<S, C, R>(
   public <T> EntityEffect<S, C, R> send(EntityType<T, ?> type, String to, T command) {
     List<Message<?>> more = new ArrayList<>(messages);
     more.add(new Message<>(type, to, command));
-    return new EntityEffect<>(key, newState, isDeleted, response, more, timers);
+    return new EntityEffect<>(
+        key, newState, isDeleted, response, more, timers, tasks, publications);
   }
 
   /**
@@ -121,9 +147,37 @@ public record EntityEffect<S, C, R>(
     return with(new Timer<>(name, Duration.ZERO, Optional.empty()));
   }
 
+  /**
+   * Enqueues a task with the {@linkplain TaskOptions#DEFAULT default options}, after this entity's
+   * earlier tasks for that queue. A client host needs the role {@code publish} for the queue.
+   *
+   * @param type as for {@link KringleTasks#queue}
+   * @throws IllegalArgumentException if the name is invalid
+   */
+  public <T> EntityEffect<S, C, R> enqueue(String queue, Class<T> type, T task) {
+    List<Output<?>> more = new ArrayList<>(tasks);
+    more.add(new Output<>(queue, type, task));
+    return new EntityEffect<>(
+        key, newState, isDeleted, response, messages, timers, more, publications);
+  }
+
+  /**
+   * Publishes a message, after this entity's earlier messages to that topic. A client host needs
+   * the role {@code publish} for the topic.
+   *
+   * @param type as for {@link KringleTopics#topic}
+   * @throws IllegalArgumentException if the name is invalid
+   */
+  public <T> EntityEffect<S, C, R> publish(String topic, Class<T> type, T message) {
+    List<Output<?>> more = new ArrayList<>(publications);
+    more.add(new Output<>(topic, type, message));
+    return new EntityEffect<>(key, newState, isDeleted, response, messages, timers, tasks, more);
+  }
+
   private EntityEffect<S, C, R> with(Timer<C> timer) {
     List<Timer<C>> more = new ArrayList<>(timers);
     more.add(timer);
-    return new EntityEffect<>(key, newState, isDeleted, response, messages, more);
+    return new EntityEffect<>(
+        key, newState, isDeleted, response, messages, more, tasks, publications);
   }
 }

@@ -57,6 +57,9 @@ public enum Finding {
   ENTITY_STUCK,
   /** The event loop of a node was blocked. */
   EVENT_LOOP_BLOCKED,
+  /** The ring does not let a node host a service or a type of entity. */
+  HOST_REFUSED,
+
   /** No responding node stores a range of keys. */
   KEYS_WITHOUT_NODE,
   /** An unfinished transaction locks a key. */
@@ -87,6 +90,9 @@ public enum Finding {
   NODE_UNREACHABLE,
   /** A node is not part of a ring. */
   NOT_IN_RING,
+
+  /** Calls, timers or messages wait for a service or a type of entity that has no host. */
+  NO_HOST,
   /** A node has met a node of another ring. */
   OTHER_RING,
   /** A node reaches none of the peers that it remembers. */

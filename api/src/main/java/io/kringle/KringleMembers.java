@@ -1,6 +1,7 @@
 package io.kringle;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -79,6 +80,16 @@ public interface KringleMembers {
    *     ClientList#partial partial}
    */
   KringleFuture<ClientList> clients(Duration timeout);
+
+  /**
+   * Lists the services and types of entities with their hosts, by asking every member for up to 200
+   * names. A host is listed until it is closed, or for at most 30 seconds after it has died. It may
+   * be missing for a few seconds after a member has stopped or failed. A client sees only the names
+   * that its token may monitor.
+   *
+   * @return sorted by name
+   */
+  KringleFuture<List<HostedName>> hosts();
 
   /**
    * Adds a listener for changes to the set of {@linkplain RingMember.State#isServing serving}

@@ -1,1 +1,2 @@
 io.kringle.node.MembersFeature
+io.kringle.node.hosts.HostsFeature

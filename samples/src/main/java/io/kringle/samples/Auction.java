@@ -16,6 +16,10 @@ public final class Auction {
   public static final EntityType<Command, Lot> TYPE =
       EntityType.of("auction", Command.class, Lot.class);
 
+  /** The definition, for the processes that host auctions. */
+  public static final DurableEntity<Lot, Command, Lot> ENTITY =
+      DurableEntity.of(TYPE, Lot.class, new Lot(Phase.NEW, Optional.empty()), Auction::handle);
+
   private Auction() {}
 
   /** The phases of an auction, in order. */
@@ -40,11 +44,10 @@ public final class Auction {
   /** Ends the auction. */
   public record Close() implements Command {}
 
-  /** Makes a member host auctions and carts. */
-  public static void register(Kringle member) {
-    Lot unopened = new Lot(Phase.NEW, Optional.empty());
-    member.entities().register(DurableEntity.of(TYPE, Lot.class, unopened, Auction::handle));
-    member.entities().register(ShoppingCart.ENTITY);
+  /** Makes a member or a client host auctions and carts. */
+  public static void register(Kringle host) {
+    host.entities().register(ENTITY);
+    host.entities().register(ShoppingCart.ENTITY);
   }
 
   static EntityEffect<Lot, Command, Lot> handle(
@@ -78,6 +81,8 @@ public final class Auction {
     EntityEffect<Lot, Command, Lot> ended = effect.persist(closed).reply(closed);
     return lot.highest()
         .map(won -> ended.send(ShoppingCart.TYPE, won.bidder(), new ShoppingCart.Add(effect.key())))
+        .map(
+            sold -> sold.enqueue("invoices", Lot.class, closed).publish("sales", Lot.class, closed))
         .orElse(ended);
   }
 }

@@ -24,13 +24,16 @@ class AuctionTest {
   @Test
   void theHighestBidderGetsTheLotAlthoughItsNodesCrash() {
     try (SimulatedRing<Kringle> ring =
-        SimulatedRing.builder().nodes(5).seed(1).beforeMemberJoin(Auction::register).start()) {
+        SimulatedRing.builder().nodes(5).seed(1).beforeClientJoin(Auction::register).start()) {
+      int application = ring.addClient();
+      ring.addClient();
       lot(ring).tell(new Open(Duration.ofMinutes(1))).await();
       lot(ring).tell(new Bid("ann", 10)).await();
 
       ring.crash(host(ring));
       assertThat(lot(ring).ask(new Bid("eve", 9)).await().highest()).contains(new Bid("ann", 10));
       lot(ring).tell(new Bid("bob", 12)).await();
+      ring.crash(application);
       ring.run(Duration.ofSeconds(45));
       assertThat(cart(ring, "bob")).isEmpty();
 
@@ -38,6 +41,7 @@ class AuctionTest {
       ring.run(Duration.ofSeconds(30));
       assertThat(cart(ring, "bob")).contains(new Cart(List.of("vase")));
       assertThat(cart(ring, "ann")).isEmpty();
+      assertThat(survivor(ring).topics().describe("sales").await()).isPresent();
       assertThat(lot(ring).ask(new Bid("ann", 20)).await())
           .isEqualTo(new Lot(Phase.CLOSED, Optional.of(new Bid("bob", 12))));
     }

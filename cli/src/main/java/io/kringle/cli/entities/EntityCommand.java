@@ -78,7 +78,7 @@ public final class EntityCommand {
 
   @Command(
       description =
-          "Send a command to an entity, and print its reply; exit 3 if the type is not registered,"
+          "Send a command to an entity, and print its reply; exit 3 if the type has no host,"
               + " and 6 after an expected error.")
   void ask(@Mixin ClientOptions node, @Mixin CommandArguments call) {
     node.printValue(call.send(node, false).body(), call::describe);
@@ -101,11 +101,11 @@ public final class EntityCommand {
 
   private static String format(EntityJson.Listing listing) {
     TextTable table =
-        new TextTable("TYPE", "MEMBERS", "ACTIVE", "ACTIVATIONS", "MESSAGES", "LARGEST MAILBOX");
+        new TextTable("TYPE", "HOSTS", "ACTIVE", "ACTIVATIONS", "MESSAGES", "LARGEST MAILBOX");
     for (EntityTypeStatus type : listing.types()) {
       table.add(
           type.name(),
-          type.members(),
+          type.hosts(),
           type.active(),
           type.activations(),
           type.messages(),
@@ -127,9 +127,15 @@ public final class EntityCommand {
     for (EntityBacklog.Timer timer : backlog.timers()) {
       timers.add(timer.name(), time(timer.remaining()), shown(timer.command()));
     }
-    TextTable messages = new TextTable("MESSAGE", "TO TYPE", "TO KEY", "AGE", "COMMAND");
+    TextTable messages = new TextTable("MESSAGE", "TO", "NAME", "KEY", "AGE", "COMMAND");
     for (EntityBacklog.Message each : backlog.messages()) {
-      messages.add(each.id(), each.type(), each.key(), time(each.age()), shown(each.command()));
+      messages.add(
+          each.id(),
+          each.receiver(),
+          each.name(),
+          each.key(),
+          time(each.age()),
+          shown(each.command()));
     }
     return (backlog.timers().isEmpty() ? "no timers" : timers.toString().stripTrailing())
         + "\n\n"

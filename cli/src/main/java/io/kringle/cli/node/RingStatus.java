@@ -2,6 +2,7 @@ package io.kringle.cli.node;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.kringle.Finding;
+import io.kringle.HostedName;
 import io.kringle.NodeInfo;
 import io.kringle.RingHealth;
 import io.kringle.RingMember;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  * @param actions what lasts until someone acts, but does not affect the health
  * @param hints advice about a ring that works
  * @param clients the first page of clients, which do not affect the health; empty if unknown
+ * @param hosts of services and entities
  */
 record RingStatus(
     String health,
@@ -38,7 +40,8 @@ record RingStatus(
     List<String> actions,
     List<String> warnings,
     List<String> hints,
-    Optional<ClientJson.ClientPage> clients) {
+    Optional<ClientJson.ClientPage> clients,
+    List<HostedName> hosts) {
   private static final String OK = "ok";
   private static final String DEGRADED = "degraded";
 
@@ -96,19 +99,20 @@ record RingStatus(
         health.actions(),
         health.warnings(),
         health.problems().isEmpty() ? hints(rows) : List.of(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
-  RingStatus withClients(ClientJson.ClientPage first) {
+  RingStatus withClients(ClientJson.ClientPage first, List<HostedName> names) {
     return new RingStatus(
-        health, nodes, problems, risks, actions, warnings, hints, Optional.of(first));
+        health, nodes, problems, risks, actions, warnings, hints, Optional.of(first), names);
   }
 
   /** Puts further problems before those that they have probably caused. */
   RingStatus withCauses(List<String> causes) {
     String verdict = health.equals(OK) && !causes.isEmpty() ? DEGRADED : health;
     List<String> all = Stream.concat(causes.stream(), problems.stream()).toList();
-    return new RingStatus(verdict, nodes, all, risks, actions, warnings, hints, clients);
+    return new RingStatus(verdict, nodes, all, risks, actions, warnings, hints, clients, hosts);
   }
 
   private static List<String> hints(List<Row> rows) {

@@ -77,7 +77,8 @@ public final class StatusCommand implements Callable<Integer> {
           client
               .get(AdminPaths.CLIENTS)
               .param("limit", ClientsCommand.SUMMARY_ROWS)
-              .read(ClientJson.ClientPage.class));
+              .read(ClientJson.ClientPage.class),
+          client.get(AdminPaths.HOSTS).read(ClientJson.HostList.class).names());
     } catch (CommandFailure failure) {
       String reason = TerminalEscapes.text(String.valueOf(failure.getMessage()));
       System.err.println("kringle: warning: cannot list the clients: " + reason);
@@ -196,6 +197,7 @@ public final class StatusCommand implements Callable<Integer> {
     return (rows.size() <= MAX_ROWS ? table(rows).toString() : summary(rows))
         + "\n\n"
         + status.clients().map(ClientsCommand::summary).orElse("")
+        + HostsTable.format(status.hosts())
         + lines("problem: ", status.problems())
         + lines("risk: ", status.risks())
         + lines("action: ", status.actions())

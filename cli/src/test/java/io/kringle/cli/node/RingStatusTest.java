@@ -75,7 +75,8 @@ class RingStatusTest {
                   List.of(),
                   List.of(),
                   List.of(),
-                  Optional.empty()));
+                  Optional.empty(),
+                  List.of()));
 
       assertThat(text)
           .containsPattern("1200 +\\S+ +up ")
@@ -122,7 +123,15 @@ class RingStatusTest {
     List<String> warnings = Collections.nCopies(25, "a pause");
     RingStatus status =
         new RingStatus(
-            "ok", List.of(), List.of(), List.of(), actions, warnings, List.of(), Optional.empty());
+            "ok",
+            List.of(),
+            List.of(),
+            List.of(),
+            actions,
+            warnings,
+            List.of(),
+            Optional.empty(),
+            List.of());
 
     assertThat(StatusCommand.format(status).lines())
         .containsSubsequence(actions.stream().map(line -> "action: " + line).toList())

@@ -1,7 +1,6 @@
 package io.kringle.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -95,12 +94,13 @@ class EntityBeansTest {
   }
 
   @Test
-  void aClientWithADefinitionDoesNotStart() {
-    assertThatThrownBy(
-            () ->
-                Applications.of(Sums.class)
-                    .run("--kringle.client=true", "--kringle.seeds=127.0.0.1:1"))
-        .rootCause()
-        .hasMessageContaining("register 'sum' on the members");
+  void aClientHostsItsDefinitionsForAServerThatHasNone() {
+    try (Kringle server = Kringle.builder().startAndWait();
+        ConfigurableApplicationContext context =
+            Applications.of(Sums.class)
+                .run("--kringle.client=true", "--kringle.seeds=" + server.endpoint())) {
+      assertThat(context.getBean(Sums.class).early.await()).isEqualTo(3);
+      assertThat(server.entities().of(SUM).ref("k").ask(4L).await()).isEqualTo(7);
+    }
   }
 }

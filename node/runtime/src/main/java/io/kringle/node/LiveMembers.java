@@ -1,6 +1,7 @@
 package io.kringle.node;
 
 import io.kringle.ClientList;
+import io.kringle.HostedName;
 import io.kringle.KringleFuture;
 import io.kringle.KringleMembers;
 import io.kringle.KringleRing;
@@ -11,9 +12,12 @@ import io.kringle.Registration;
 import io.kringle.RingMember;
 import io.kringle.RingMember.State;
 import io.kringle.common.Result;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.HostReports;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.Lane;
@@ -21,6 +25,7 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.spi.BackupService;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,6 +36,8 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
 
   /** No walk takes this long, and a much longer delay would overflow a timer. */
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
+
+  private static final Duration HOSTS_TIMEOUT = Duration.ofSeconds(10);
 
   private final NodeContext context;
   private final CallQueue calls;
@@ -107,6 +114,13 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
   public KringleFuture<ClientList> clients(Duration timeout) {
     return calls.validating(
         () -> ask(timeout, (layer, limit, done) -> layer.listings.clients(limit, done)));
+  }
+
+  @Override
+  public KringleFuture<List<HostedName>> hosts() {
+    return context
+        .listResources(Role.MONITOR, Grant.ALL, HOSTS_TIMEOUT)
+        .thenApply(HostReports::read);
   }
 
   @Override

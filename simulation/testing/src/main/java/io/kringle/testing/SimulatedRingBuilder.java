@@ -129,12 +129,27 @@ public final class SimulatedRingBuilder<S> {
     return this;
   }
 
-  /** Like {@link #beforeJoin}, but skips clients, which cannot host services or entities. */
+  /** Like {@link #beforeJoin}, but skips clients. */
   public SimulatedRingBuilder<S> beforeMemberJoin(Consumer<Kringle> setup) {
     beforeJoin =
         beforeJoin.andThen(
             (config, node) -> {
               if (!config.client()) {
+                setup.accept(node);
+              }
+            });
+    return this;
+  }
+
+  /**
+   * Like {@link #beforeJoin}, but only for {@linkplain SimulatedRing#addClient clients}: for an
+   * application that hosts its services and entities beside servers that know nothing of them.
+   */
+  public SimulatedRingBuilder<S> beforeClientJoin(Consumer<Kringle> setup) {
+    beforeJoin =
+        beforeJoin.andThen(
+            (config, node) -> {
+              if (config.client()) {
                 setup.accept(node);
               }
             });

@@ -74,6 +74,13 @@ public final class NodeRoutes implements RouteProvider {
             .returns(ClientJson.ClientPage.class)
             .to(NodeRoutes::clients),
         get(
+                "listHosts",
+                AdminPaths.HOSTS,
+                MONITOR,
+                "lists the [hosts](#the-ring) of services and entities")
+            .returns(ClientJson.HostList.class)
+            .to(NodeRoutes::hosts),
+        get(
                 "getLeaveProgress",
                 AdminPaths.LEAVE,
                 MONITOR,
@@ -189,6 +196,10 @@ public final class NodeRoutes implements RouteProvider {
             .after(request.node().members().clients(request.settings().timeout()))
             .thenApply(all -> credential.map(token -> admittedWith(token, all)).orElse(all))
             .thenApply(found -> ClientJson.ClientPage.of(found, after, limit)));
+  }
+
+  private static CompletionStage<Response> hosts(Request request) {
+    return ok(request.after(request.node().members().hosts()).thenApply(ClientJson.HostList::new));
   }
 
   private static ClientList admittedWith(String token, ClientList all) {

@@ -1,6 +1,7 @@
 package io.kringle.http.model;
 
 import io.kringle.ClientList;
+import io.kringle.HostedName;
 import io.kringle.RingClient;
 import java.util.List;
 import java.util.Optional;
@@ -45,4 +46,7 @@ public final class ClientJson {
   private static String cursor(RingClient client) {
     return client.name() + "," + client.id();
   }
+
+  /** The services and types of entities, with their hosts. */
+  public record HostList(List<HostedName> names) {}
 }

@@ -151,6 +151,11 @@ public final class WorkDispatcher {
     return worker;
   }
 
+  /** Whether a worker is the only one that accepts new items. */
+  public synchronized boolean isLast(Worker worker) {
+    return workers.size() == 1 && workers.contains(worker);
+  }
+
   /**
    * Stops dispatching to a worker. Its stream ends when it has replied to all its items.
    *

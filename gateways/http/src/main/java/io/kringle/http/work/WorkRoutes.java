@@ -16,9 +16,11 @@ import io.kringle.RetryAfterException;
 import io.kringle.ServiceException;
 import io.kringle.TaskOptions;
 import io.kringle.UnfinishedException;
+import io.kringle.common.access.Grant;
 import io.kringle.http.model.Utf8;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;
+import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
@@ -95,13 +97,26 @@ public final class WorkRoutes implements RouteProvider {
             String reason = "the worker connected over HTTP declined the call or task";
             return worker.fail(number, UnfinishedException.notStarted(reason));
           }
-          return worker.complete(number, body);
+          return complete(session, number, request.caller(), body);
         };
     boolean isError = request.query().text("error").isPresent();
     int maxBytes = isError ? ServiceException.MAX_BODY_BYTES : session.maxResultBytes();
     return noContentOr404(
         request.read(maxBytes, body -> CompletableFuture.completedFuture(report.test(body))),
         "no caller is waiting any more for the result of the call or task with number " + number);
+  }
+
+  /** A rejected result also fails its item, whose caller would otherwise wait in vain. */
+  private static boolean complete(
+      WorkStreams.Session session, long number, Grant sender, byte[] result) {
+    try {
+      session.checkResult().accept(sender, result);
+    } catch (ProblemException rejected) {
+      String reason = "its result was rejected: " + rejected.getMessage();
+      session.worker().fail(number, new ClientFailureException(reason));
+      throw rejected;
+    }
+    return session.worker().complete(number, result);
   }
 
   /** Returns how the body becomes an exception; empty if the request reports no failure. */
@@ -122,7 +137,7 @@ public final class WorkRoutes implements RouteProvider {
     }
     if (code.isPresent() && (session.isQueue() || isFailed || query.flag("returned"))) {
       throw badRequest(
-          "the parameter 'error' applies to service calls only, and cannot be combined with"
+          "the parameter 'error' applies to calls and commands only, and cannot be combined with"
               + " 'failed' or 'returned'");
     }
     if (code.isPresent()) {

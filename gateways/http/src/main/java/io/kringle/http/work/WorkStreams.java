@@ -3,6 +3,7 @@ package io.kringle.http.work;
 import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.ResourceRequest;
+import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Body;
@@ -19,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,13 +57,26 @@ public final class WorkStreams {
    *
    * @param name the service or queue, which the token of each reply must cover
    * @param retire stops dispatching to the worker; idempotent
+   * @param checkResult throws {@link ProblemException} for a result that is malformed, or that its
+   *     sender may not report
    */
   public record Session(
       String name,
       boolean isQueue,
       WorkDispatcher.Worker worker,
       int maxResultBytes,
-      Runnable retire) {}
+      Runnable retire,
+      BiConsumer<Grant, byte[]> checkResult) {
+    /** Creates a session that accepts any result. */
+    public Session(
+        String name,
+        boolean isQueue,
+        WorkDispatcher.Worker worker,
+        int maxResultBytes,
+        Runnable retire) {
+      this(name, isQueue, worker, maxResultBytes, retire, (sender, result) -> {});
+    }
+  }
 
   /** Registers a worker; throws {@link IllegalArgumentException} on a conflict. */
   public interface Registrar {

@@ -52,6 +52,7 @@ final class EventLog {
           "connection-refused",
           "client-message-refused",
           "client-message-denied",
+          "hosting-refused",
           "request-denied",
           "message-refused-by-peer");
 

@@ -45,11 +45,7 @@ public final class CallRoutes implements RouteProvider {
             .returns(Body.BYTES, 200)
             .returns(Body.problem(ServiceErrorJson.class), 422)
             .to(CallRoutes::call),
-        get(
-                "serveCalls",
-                CallPaths.SERVICE,
-                WORK,
-                "[serves](#serving) the calls that reach this node")
+        get("serveCalls", CallPaths.SERVICE, WORK, "[hosts](#serving) a service")
             .parameters(
                 integer("concurrency"),
                 flag("confirm"),

@@ -118,11 +118,15 @@ final class ClientServices {
     return worker;
   }
 
+  /** The registration ends first, so that the waiting calls go to another host. */
   private synchronized void remove(String name, WorkDispatcher.Worker worker) {
     Served service = served.get(name);
-    if (service != null && service.dispatcher().retire(worker)) {
-      served.remove(name);
-      service.registration().close();
+    if (service != null) {
+      if (service.dispatcher().isLast(worker)) {
+        served.remove(name);
+        service.registration().close();
+      }
+      service.dispatcher().retire(worker);
     }
   }
 

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 final class Answer {
   private final Responder responder;
 
-  /** Replaces {@code OVERLOADED} if admission rejected the request. Used in steps of the node. */
-  private CallMessage.@Nullable ServiceRefused refusal;
+  /** Replaces a failure, to tell the caller how to go on. Used in steps of the node. */
+  private @Nullable Refusal refusal;
 
   /** Takes the request out of its queue. Used in steps of the node. */
   private Runnable withdraw = () -> {};
@@ -20,6 +20,8 @@ final class Answer {
 
   /** The actions to run on release; null afterwards. Guarded by this. */
   private @Nullable Runnable released;
+
+  private record Refusal(Failure.Kind kind, CallMessage message) {}
 
   Answer(Responder responder, Runnable released) {
     this.responder = responder;
@@ -67,15 +69,16 @@ final class Answer {
     return isCancelled;
   }
 
-  void refuseWith(CallMessage.ServiceRefused message) {
-    refusal = message;
+  /** Makes the message the response, if the result is a failure of this kind. */
+  void refuseWith(Failure.Kind kind, CallMessage message) {
+    refusal = new Refusal(kind, message);
   }
 
   /** Sends the response. Called once, in a step of the node. */
   void give(Result<ServiceResponse> result) {
     release();
-    if (refusal != null && result.hasFailed(Failure.Kind.OVERLOADED)) {
-      responder.reply(refusal);
+    if (refusal != null && result.hasFailed(refusal.kind())) {
+      responder.reply(refusal.message());
     } else {
       responder.complete(result);
     }

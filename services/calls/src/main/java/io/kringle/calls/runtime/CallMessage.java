@@ -1,8 +1,10 @@
 package io.kringle.calls.runtime;
 
+import io.kringle.KringleService;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.time.Duration;
@@ -51,6 +53,24 @@ sealed interface CallMessage extends Message {
           service, payload, key, id, within, once, priority, node, number, now, reset, isForMember);
     }
 
+    /** Returns a copy for a host, which gets it from the owner of the key under a new number. */
+    ServiceRequest passedOn(long newNumber, Duration left, long now, boolean reset) {
+      long within = Math.max(1, left.toMillis());
+      return new ServiceRequest(
+          service,
+          payload,
+          key,
+          id,
+          within,
+          once,
+          priority,
+          BootIds.ANY,
+          newNumber,
+          now,
+          reset,
+          false);
+    }
+
     /** Returns the approximate number of bytes that the request occupies. */
     long size() {
       return (long) payload.size() + service.length() + key.length() + id.length();
@@ -89,4 +109,28 @@ sealed interface CallMessage extends Message {
       nextOwners = List.copyOf(nextOwners);
     }
   }
+
+  /** What the owner of a key must know about a service that another node hosts. */
+  record HostedOptions(long keepMillis, boolean isIdempotent, boolean hasNeeds, boolean isAnywhere)
+      implements CallMessage {
+    public HostedOptions {
+      Ranges.within(
+          "keepMillis", keepMillis, 0, KringleService.MAX_DEDUPLICATION_WINDOW.toMillis());
+    }
+
+    boolean remembers() {
+      return keepMillis > 0;
+    }
+  }
+
+  /** A request that the owner of its key passes to a host. */
+  record HostedRequest(Id key, Id caller, ServiceRequest request) implements CallMessage {}
+
+  /**
+   * Reports that the owner of the key has no host for a request, or has lost it. The caller
+   * retries.
+   *
+   * @param isInDoubt whether a host may have handled the request
+   */
+  record NoHost(String reason, boolean isInDoubt) implements CallMessage {}
 }

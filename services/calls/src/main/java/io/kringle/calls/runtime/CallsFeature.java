@@ -33,6 +33,9 @@ public final class CallsFeature implements Feature {
         .addCarried(259, CallMessage.ServiceStopping.class)
         .addCarried(268, CallMessage.CancelRequest.class)
         .addCarried(269, CallMessage.Expired.class)
+        .addCarried(470, CallMessage.HostedOptions.class)
+        .addCarried(471, CallMessage.HostedRequest.class)
+        .addCarried(472, CallMessage.NoHost.class)
         .allowFromClients(
             CallMessage.ServiceRequest.class,
             request -> Requirement.name(request.service(), Role.PUBLISH))
@@ -59,11 +62,12 @@ public final class CallsFeature implements Feature {
   @Override
   public FeatureRuntime runtime(NodeContext context) {
     CallsConfig limits = context.settings().get(CallsConfig.class);
+    ServiceCalls outgoing = new ServiceCalls(context);
     return new LiveServices(
         context.calls(),
-        new ServiceDispatcher(context, limits),
+        new ServiceDispatcher(context, limits, outgoing::nextNumber),
         context.handlers(),
-        new ServiceCalls(context.loopClock()::nanos, context.meters()),
+        outgoing,
         new OutgoingRequests(
             context.calls(),
             Math.min(limits.requestBytes(), HeapShares.SERVICE_CALLS.bytes()),

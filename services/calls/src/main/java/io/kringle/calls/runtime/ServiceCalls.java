@@ -1,20 +1,24 @@
 package io.kringle.calls.runtime;
 
+import io.kringle.KringleClock;
 import io.kringle.calls.runtime.CallMessage.CancelRequest;
 import io.kringle.calls.runtime.CallMessage.Expired;
 import io.kringle.calls.runtime.CallMessage.Misdirected;
+import io.kringle.calls.runtime.CallMessage.NoHost;
 import io.kringle.calls.runtime.CallMessage.ServiceRefused;
 import io.kringle.calls.runtime.CallMessage.ServiceRequest;
 import io.kringle.calls.runtime.CallMessage.ServiceStopping;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Hosts;
+import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,16 +48,25 @@ final class ServiceCalls {
   /** Bounds the detours of one call while many nodes stop at once. */
   private static final int MAX_DETOURS = 8;
 
+  private static final long MIN_PAUSE_MILLIS = 5;
+  private static final long MAX_PAUSE_MILLIS = 200;
+  private static final Result<Message> CANCELLED =
+      Result.failed(Failure.Kind.OUTCOME_UNKNOWN, "the call was cancelled");
+
+  private final KringleClock clock;
+  private final CallQueue calls;
   private final LongSupplier nanos;
   private final OverloadedPeers refusals;
   private final RetryBudget budget;
   private final BootIds bootIds = new BootIds();
   private long lastNumber;
 
-  ServiceCalls(LongSupplier nanos, MeterRegistry registry) {
-    this.nanos = nanos;
+  ServiceCalls(NodeContext context) {
+    clock = context.loopClock();
+    calls = context.calls();
+    nanos = clock::nanos;
     refusals = new OverloadedPeers(nanos);
-    budget = new RetryBudget(registry);
+    budget = new RetryBudget(context.meters());
   }
 
   /** Returns a number for a new request. */
@@ -108,8 +121,14 @@ final class ServiceCalls {
 
     private int detours;
 
+    /** The sum of the pauses in which the call has waited for a host. */
+    private Duration waited = Duration.ZERO;
+
     /** Whether a next owner was lost after it may have received the request. */
     private boolean isPossiblyHandled;
+
+    /** Whether a host was lost after it may have received the request. */
+    private boolean isHostLost;
 
     /** Whether the addressed member was known not to run when the call began. */
     private boolean wasAbsent;
@@ -214,7 +233,7 @@ final class ServiceCalls {
           result -> {
             destination = Optional.empty();
             if (isCancelled) {
-              done.accept(Result.failed(Failure.Kind.OUTCOME_UNKNOWN, "the call was cancelled"));
+              done.accept(CANCELLED);
             } else if (!(reply(result) instanceof Expired)) {
               then.accept(result);
             } else if (resetsClock || left().toMillis() <= 0) {
@@ -245,11 +264,45 @@ final class ServiceCalls {
         redirect(other, left -> askOwner(Optional.of(other.reached()), left));
       } else if (reply(result) instanceof ServiceStopping stopping) {
         bypass(stopping);
+      } else if (reply(result) instanceof NoHost absence) {
+        awaitHost(absence);
       } else if (request.isForMember() && result.hasFailed(Failure.Kind.NOT_FOUND)) {
         isPossiblyHandled |= !wasAbsent;
         endUnserved("member " + key + " is not running");
       } else {
         end(result);
+      }
+    }
+
+    /** Asks the owner again after a pause, so that no member has to hold the request. */
+    private void awaitHost(NoHost absence) {
+      noteDoubt(absence);
+      long pauseMillis = Math.max(MIN_PAUSE_MILLIS, Math.min(waited.toMillis(), MAX_PAUSE_MILLIS));
+      Duration pause = Duration.ofMillis(pauseMillis);
+      waited = waited.plus(pause);
+      // An attempt that the deadline cuts short would hide the reason behind a timeout.
+      if (waited.compareTo(Hosts.MAX_WAIT) <= 0 && left().compareTo(pause.multipliedBy(2)) > 0) {
+        clock.after(pause, () -> calls.enter(stack, this::resume));
+      } else if (isPossiblyHandled) {
+        endInDoubt(absence.reason());
+      } else {
+        end(Result.failed(Failure.Kind.NO_SERVICE, absence.reason()));
+      }
+    }
+
+    private void noteDoubt(NoHost absence) {
+      isHostLost |= absence.isInDoubt();
+      isPossiblyHandled |= isHostLost;
+    }
+
+    private void resume() {
+      Duration left = left();
+      if (isCancelled) {
+        done.accept(CANCELLED);
+      } else if (left.toMillis() <= 0) {
+        endTimedOut();
+      } else {
+        askOwner(nearOwner(), left);
       }
     }
 
@@ -337,6 +390,9 @@ final class ServiceCalls {
       } else if (reply(result) instanceof ServiceStopping stopping) {
         noteStopping(stopping);
         goOn();
+      } else if (reply(result) instanceof NoHost absence) {
+        noteDoubt(absence);
+        standInFailed(node, Failure.of(Failure.Kind.NO_SERVICE, absence.reason()));
       } else if (result instanceof Result.Failed<Message> failed) {
         standInFailed(node, failed.failure());
       } else {
@@ -380,7 +436,7 @@ final class ServiceCalls {
       long closed = Math.max(0, refused.closedUntil() - nanos.getAsLong());
       // Rounded up, so that the owner is open again by then.
       long millis = Duration.ofNanos(closed).toMillis() + 1;
-      if (unconfirmed.isEmpty()) {
+      if (unconfirmed.isEmpty() && !isHostLost) {
         retryAfter.accept(Duration.ofMillis(millis));
       }
       end(
@@ -399,7 +455,7 @@ final class ServiceCalls {
     }
 
     private void end(Result<Message> result) {
-      if (!unconfirmed.isEmpty()
+      if ((isHostLost || !unconfirmed.isEmpty())
           && result instanceof Result.Failed<Message> failed
           && failed.failure().kind() == Failure.Kind.OVERLOADED) {
         endInDoubt(failed.failure().message());

@@ -45,7 +45,8 @@ record ServiceOptions(
     return new ServiceOptions(keep, isIdempotent, needs, true);
   }
 
-  boolean remembers() {
-    return !keep.isZero();
+  CallMessage.HostedOptions forOwners() {
+    return new CallMessage.HostedOptions(
+        keep.toMillis(), isIdempotent, !needs.isEmpty(), isAnywhere);
   }
 }

@@ -97,7 +97,8 @@ final class ServicesHttpTest {
   void mapsMissingServiceFailureAndOverloadToStatusCodes() throws InterruptedException {
     HttpResponse<String> none = answer(post("/v1/services/none/k", ""));
     assertThat(none.statusCode()).isEqualTo(404);
-    assertThat(none.body()).contains("has no service 'none'", "urn:kringle:no-service");
+    assertThat(none.body())
+        .contains("no process hosts the service 'none'", "urn:kringle:no-service");
     assertThat(answer(post("/v1/services/none/k?timeout=0s", "")).statusCode()).isEqualTo(400);
 
     CompletableFuture<byte[]> later = new CompletableFuture<>();

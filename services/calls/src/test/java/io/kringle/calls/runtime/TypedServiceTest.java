@@ -194,6 +194,7 @@ final class TypedServiceTest {
     CompletionStage<Thumb> answer =
         at(caller, Image.class, Thumb.class).call("k", new Image("p", 1), HOW);
     assertThat(kindOf(answer)).isEqualTo(KringleException.Kind.NO_SERVICE);
-    assertThatThrownBy(() -> join(answer)).hasMessageContaining("has no service 'resize'");
+    assertThatThrownBy(() -> join(answer))
+        .hasMessageContaining("no process hosts the service 'resize'");
   }
 }

@@ -8,5 +8,7 @@ public final class EntityPaths {
   public static final String MESSAGE = "/v1/entity-messages/{type:NAME}/{key...}";
   public static final String PURGE_TYPE = "/v1/entity-types/{type:NAME}/purge";
 
+  public static final String COMMANDS = "/v1/entity-types/{type:NAME}/commands";
+
   private EntityPaths() {}
 }

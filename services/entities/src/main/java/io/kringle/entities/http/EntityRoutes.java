@@ -4,8 +4,10 @@ import static io.kringle.common.access.Role.ADMIN;
 import static io.kringle.common.access.Role.MONITOR;
 import static io.kringle.common.access.Role.PUBLISH;
 import static io.kringle.common.access.Role.READ;
+import static io.kringle.common.access.Role.WORK;
 import static io.kringle.http.model.Parameter.duration;
 import static io.kringle.http.model.Parameter.flag;
+import static io.kringle.http.model.Parameter.integer;
 import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.ProblemException.conflicting;
@@ -27,6 +29,7 @@ import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
 import io.kringle.http.server.Response;
+import io.kringle.http.work.WorkStreams;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -82,6 +85,16 @@ public final class EntityRoutes implements RouteProvider {
             .parameters(text("id").required())
             .statuses(204, 404, 409)
             .to(EntityRoutes::dropMessage),
+        get(
+                "hostEntities",
+                EntityPaths.COMMANDS,
+                WORK,
+                "[hosts](#hosting-entities) a type of durable entity")
+            .parameters(integer("concurrency"), flag("confirm"))
+            .statuses(200, 409)
+            .events(
+                WorkStreams.GAUGE, WorkStreams.events("command", EntityJson.EntityCommand.class))
+            .to(ClientEntities::open),
         post("purgeEntityType", EntityPaths.PURGE_TYPE, ADMIN, "purges all entities of a type")
             .longRunning()
             .returns(EntityJson.Purged.class)

@@ -2,11 +2,13 @@ package io.kringle.entities.messages;
 
 import io.kringle.EntityType;
 import io.kringle.Names;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.ring.Id;
 import java.util.Optional;
 
 /** Identifies an entity (an actor that is addressed by key) by its type and its key. */
-public record EntityId(String type, String key) {
+public record EntityId(String type, String key) implements Receiver {
   public EntityId {
     EntityType.checkName(type);
     EntityType.checkKey(key);
@@ -42,7 +44,13 @@ public record EntityId(String type, String key) {
     return Id.ofKey(recordKey());
   }
 
-  /** Returns an upper bound of the encoded size. */
+  /** A token that may host the type can do more to it than send a message. */
+  @Override
+  public Optional<String> denial(Grant host) {
+    return host.nameDenial(host.has(Role.WORK) ? Role.WORK : Role.PUBLISH, type);
+  }
+
+  @Override
   public int bytes() {
     return 3 * (type.length() + key.length()) + 8;
   }

@@ -2,6 +2,7 @@ package io.kringle.entities.messages;
 
 import io.kringle.CallOptions;
 import io.kringle.EntityType;
+import io.kringle.ServiceException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
@@ -105,6 +106,11 @@ public sealed interface EntityMessage extends Message {
       return !errorCode.isEmpty();
     }
 
+    /** Whether a caller can read it; a host may have sent any error code. */
+    public boolean isValid() {
+      return !isError() || ServiceException.isCode(errorCode);
+    }
+
     @Override
     public int bytes() {
       return 16 + 3 * errorCode.length() + reply.map(Bytes::size).orElse(0);
@@ -136,9 +142,11 @@ public sealed interface EntityMessage extends Message {
       reason = cut(reason);
     }
 
-    /** Whether the cause is unlikely to pass by itself. */
+    /** Whether the cause lies with the entity, and is unlikely to pass by itself. */
     public boolean isLasting() {
-      return kind != Failure.Kind.UNAVAILABLE && kind != Failure.Kind.OVERLOADED;
+      return kind != Failure.Kind.UNAVAILABLE
+          && kind != Failure.Kind.OVERLOADED
+          && kind != Failure.Kind.NO_SERVICE;
     }
   }
 

@@ -13,12 +13,14 @@ import java.util.List;
  * are milliseconds on the entity's own clock.
  *
  * @param clock the time of the write; the clock continues with the age of the attachment
+ * @param archive the older replies to idempotency keys, oldest first
  * @param outbox the messages that are not acknowledged, oldest first
  */
 public record EntityMetadata(
     long clock,
     List<Session> sessions,
     List<KeyedReply> keyedReplies,
+    List<Segment> archive,
     List<Outgoing> outbox,
     List<Cursor> cursors,
     List<Timer> timers,
@@ -26,7 +28,7 @@ public record EntityMetadata(
     implements Message {
   public static final EntityMetadata EMPTY =
       new EntityMetadata(
-          0, List.of(), List.of(), List.of(), List.of(), List.of(), UnknownFields.NONE);
+          0, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), UnknownFields.NONE);
 
   /** An upper bound of the encoded numbers and headers of one element. */
   public static final int ELEMENT_BYTES = 40;
@@ -35,6 +37,7 @@ public record EntityMetadata(
     Ranges.number("a time", clock);
     sessions = List.copyOf(sessions);
     keyedReplies = List.copyOf(keyedReplies);
+    archive = List.copyOf(archive);
     outbox = List.copyOf(outbox);
     cursors = List.copyOf(cursors);
     timers = List.copyOf(timers);
@@ -44,6 +47,7 @@ public record EntityMetadata(
   public boolean isEmpty() {
     return sessions.isEmpty()
         && keyedReplies.isEmpty()
+        && archive.isEmpty()
         && outbox.isEmpty()
         && cursors.isEmpty()
         && timers.isEmpty()
@@ -82,11 +86,34 @@ public record EntityMetadata(
   }
 
   /**
-   * A message to another entity.
+   * Refers to a record of its own that holds {@link ArchivedReplies}.
+   *
+   * @param expires when its last reply does
+   * @param digests eight bytes for each idempotency key, in ascending order
+   */
+  public record Segment(long id, long expires, Bytes digests) {
+    public Segment {
+      Ranges.number("a time", expires);
+    }
+
+    public int bytes() {
+      return ELEMENT_BYTES + digests.size();
+    }
+  }
+
+  /** The content of a {@link Segment}. */
+  public record ArchivedReplies(List<KeyedReply> replies) implements Message {
+    public ArchivedReplies {
+      replies = List.copyOf(replies);
+    }
+  }
+
+  /**
+   * A message to another entity, a queue or a topic.
    *
    * @param id random and positive
    */
-  public record Outgoing(long id, long time, EntityId to, Bytes command) {
+  public record Outgoing(long id, long time, Receiver to, Bytes command) {
     public Outgoing {
       Ranges.number("a time", time);
     }

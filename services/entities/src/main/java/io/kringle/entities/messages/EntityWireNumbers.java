@@ -4,7 +4,7 @@ import io.kringle.common.access.Role;
 import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 
-/** Assigns the type numbers of the messages and stored data of entities: 750 to 779. */
+/** Assigns the type numbers of the messages and stored data of entities: 750 to 799. */
 public final class EntityWireNumbers {
   private EntityWireNumbers() {}
 
@@ -39,6 +39,19 @@ public final class EntityWireNumbers {
         .addCarried(769, MaintenanceMessage.Removed.class)
         .addCarried(777, MaintenanceMessage.ListEntities.class)
         .addCarried(778, MaintenanceMessage.Page.class)
+        .add(780, Receiver.ToQueue.class)
+        .add(781, Receiver.ToTopic.class)
+        .add(782, EntityMetadata.Segment.class)
+        .addCarried(783, EntityMetadata.ArchivedReplies.class)
+        .addCarried(784, HostingMessage.TypeOptions.class)
+        .addCarried(785, HostingMessage.Evaluate.class)
+        .addCarried(786, HostingMessage.Evaluated.class)
+        .add(787, HostingMessage.NoEffect.class)
+        .add(788, HostingMessage.Effect.class)
+        .add(789, HostingMessage.Send.class)
+        .add(790, HostingMessage.TimerChange.class)
+        .addCarried(791, HostingMessage.InvokeActor.class)
+        .addCarried(792, HostingMessage.StopActor.class)
         .allowFromClients(
             MaintenanceMessage.Inspect.class,
             read -> Requirement.name(read.entity().type(), Role.READ))

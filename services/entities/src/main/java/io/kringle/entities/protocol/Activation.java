@@ -59,6 +59,16 @@ abstract class Activation {
     return false;
   }
 
+  /** Returns the {@link ActorProxy} for which it runs; 0 if this node owns its key. */
+  long proxy() {
+    return 0;
+  }
+
+  /** Whether it is the right activation for a command that reaches this node as the owner. */
+  boolean isPlaced() {
+    return proxy() == 0;
+  }
+
   final int messages() {
     return messages;
   }
@@ -89,7 +99,7 @@ abstract class Activation {
         });
   }
 
-  final void cancel(Cancel request) {
+  void cancel(Cancel request) {
     if (commands != null) {
       commands.cancel(request.session(), request.sequence());
     }

@@ -70,12 +70,11 @@ final class ActivationTable {
     return found;
   }
 
-  boolean isStopping(EntityId entity) {
-    return stopping.containsKey(entity);
-  }
-
-  /** Makes room for one more activation, or returns why there is none. */
-  Optional<Rejected> makeRoom() {
+  /** Makes room for an activation of an entity that has none, or returns why there is none. */
+  Optional<Rejected> makeRoom(EntityId entity) {
+    if (stopping.containsKey(entity)) {
+      return Optional.of(new Rejected(Failure.Kind.UNAVAILABLE, "it is still stopping"));
+    }
     return stopping.size() < MAX_STOPPING && evictWhile(() -> active.size() >= config.maxActive())
         ? Optional.empty()
         : Optional.of(

@@ -29,6 +29,7 @@ final class ActorActivation extends Activation {
 
   private final Consumer<Runnable> inStep;
   private final Scheduler scheduler;
+  private final long proxy;
   private final HostedType.Actor actor;
 
   /** Runs while a caller or the table waits for the actor. */
@@ -51,8 +52,10 @@ final class ActorActivation extends Activation {
     }
   }
 
-  ActorActivation(HostContext host, EntityId entity, Id position, HostedType.Actors type) {
+  ActorActivation(
+      HostContext host, EntityId entity, Id position, HostedType.Actors type, long proxy) {
     super(host.table(), entity, position);
+    this.proxy = proxy;
     inStep = host.inStep();
     scheduler = host.world();
     answeredAt = scheduler.now();
@@ -61,6 +64,11 @@ final class ActorActivation extends Activation {
         new TimeLimit(
             scheduler, watch, command -> stopped(Optional.of(Failed.of(TimeLimit.EXCEEDED))));
     actor = type.spawn(entity.key(), watch, reason -> inStep.accept(() -> stopped(reason)));
+  }
+
+  @Override
+  long proxy() {
+    return proxy;
   }
 
   @Override

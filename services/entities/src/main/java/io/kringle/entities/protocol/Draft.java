@@ -5,6 +5,9 @@ import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMetadata;
 import io.kringle.entities.messages.EntityMetadata.Cursor;
 import io.kringle.entities.messages.EntityMetadata.Outgoing;
+import io.kringle.entities.messages.HostingMessage.Send;
+import io.kringle.entities.messages.HostingMessage.TimerChange;
+import io.kringle.entities.messages.Receiver;
 import io.kringle.entities.protocol.HostedType.Transition;
 import io.kringle.ring.UnknownFields;
 import java.util.ArrayDeque;
@@ -90,11 +93,11 @@ final class Draft {
   /** Returns the most that a transition adds to the size. */
   long growth(Transition transition) {
     long growth = 0;
-    for (HostedType.Send send : transition.messages()) {
+    for (Send send : transition.messages()) {
       growth += new Outgoing(0, 0, send.to(), send.command()).bytes();
     }
     Set<String> replaced = new HashSet<>();
-    for (HostedType.TimerChange change : transition.timers()) {
+    for (TimerChange change : transition.timers()) {
       EntityMetadata.Timer earlier = timers.get(change.name());
       growth += started(change).map(EntityMetadata.Timer::bytes).orElse(0);
       growth -= earlier != null && replaced.add(change.name()) ? earlier.bytes() : 0;
@@ -102,7 +105,7 @@ final class Draft {
     return growth;
   }
 
-  private Optional<EntityMetadata.Timer> started(HostedType.TimerChange change) {
+  private Optional<EntityMetadata.Timer> started(TimerChange change) {
     return change
         .command()
         .map(
@@ -117,20 +120,19 @@ final class Draft {
     if (transition.isDeleted()) {
       removeTimers();
     }
-    for (HostedType.Send send : transition.messages()) {
+    for (Send send : transition.messages()) {
       Outgoing message = new Outgoing(nextId++, clock.getAsLong(), send.to(), send.command());
       outbox.add(message);
       bytes += message.bytes();
     }
-    for (HostedType.TimerChange change : transition.timers()) {
+    for (TimerChange change : transition.timers()) {
       removeTimer(change.name());
       started(change).ifPresent(this::put);
     }
   }
 
   /** Returns the timers that are due, earliest first. */
-  List<EntityMetadata.Timer> dueTimers() {
-    long now = clock.getAsLong();
+  List<EntityMetadata.Timer> dueTimers(long now) {
     return timers.isEmpty()
         ? List.of()
         : timers.values().stream()
@@ -183,11 +185,11 @@ final class Draft {
   }
 
   /** Removes the messages to each receiver up to one of them, if that is still in the outbox. */
-  void acknowledge(Map<EntityId, Long> lastHandled) {
+  void acknowledge(Map<Receiver, Long> lastHandled) {
     if (lastHandled.isEmpty()) {
       return;
     }
-    Set<EntityId> reached = new HashSet<>();
+    Set<Receiver> reached = new HashSet<>();
     Deque<Outgoing> kept = new ArrayDeque<>();
     for (int i = outbox.size() - 1; i >= 0; i--) {
       Outgoing message = outbox.get(i);
@@ -212,6 +214,7 @@ final class Draft {
             clock.getAsLong(),
             receipts.sessions(),
             receipts.keyedReplies(),
+            receipts.archive(),
             outbox,
             List.copyOf(cursors.values()),
             List.copyOf(timers.values()),

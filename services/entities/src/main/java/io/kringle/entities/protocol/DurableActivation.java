@@ -1,6 +1,6 @@
 package io.kringle.entities.protocol;
 
-import io.kringle.common.Bytes;
+import io.kringle.HostedName;
 import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
 import io.kringle.common.Result;
@@ -9,21 +9,24 @@ import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.InDoubt;
 import io.kringle.entities.messages.EntityMessage.NotOwner;
 import io.kringle.entities.messages.EntityMessage.Notify;
+import io.kringle.entities.messages.EntityMessage.Outcome;
 import io.kringle.entities.messages.EntityMessage.Rejected;
-import io.kringle.node.spi.ApiFailures;
-import io.kringle.node.spi.Handlers;
+import io.kringle.entities.messages.EntityMetadata.Segment;
+import io.kringle.node.spi.Hosts;
 import io.kringle.replication.Records;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +43,8 @@ final class DurableActivation extends Activation {
 
   private static final long MIN_TIMEOUT_MILLIS = 1_000;
   private static final long RESPONSE_MILLIS = 300;
+  private static final int MAX_ATTEMPTS = 75;
+  private static final Duration RETRY_DELAY = Duration.ofMillis(20);
   private static final long BLOCKED_MILLIS = 5_000;
 
   /** The assumed heap of an activation without a state. */
@@ -48,9 +53,9 @@ final class DurableActivation extends Activation {
   private static final NotOwner NOT_OWNER = new NotOwner();
 
   private final HostContext host;
-  private final HostedType.Durable type;
   private final Inbox inbox;
   private final Outbox outbox;
+  private final ReplyArchive archive;
 
   /** Oldest first. The first {@link #requestsInBatch} belong to the current batch. */
   private final List<Request> requests = new ArrayList<>();
@@ -64,11 +69,16 @@ final class DurableActivation extends Activation {
   private @Nullable EntitySnapshot snapshot;
 
   private long version;
+  private Optional<String> contentType = Optional.empty();
 
   /** The entity's clock minus the node's, in milliseconds. */
   private long clockOffset;
 
   private int conflicts;
+
+  /** The attempts in a row to find a host for a batch. */
+  private int attempts;
+
   private long batchBegan;
 
   private enum Phase {
@@ -83,12 +93,12 @@ final class DurableActivation extends Activation {
   /** A command, with its deadline in milliseconds of the node's clock. */
   private record Request(QueuedCommand command, long deadline, Consumer<Message> respond) {}
 
-  DurableActivation(HostContext host, EntityId entity, Id position, HostedType.Durable type) {
+  DurableActivation(HostContext host, EntityId entity, Id position) {
     super(host.table(), entity, position);
     this.host = host;
-    this.type = type;
     inbox = new Inbox(this, host.records(), this::advance);
     outbox = new Outbox(entity, host, this::notifyReceivers);
+    archive = new ReplyArchive(host, position, this::advance);
   }
 
   @Override
@@ -109,7 +119,11 @@ final class DurableActivation extends Activation {
 
   @Override
   boolean isIdle() {
-    return super.isIdle() && phase == Phase.IDLE && inbox.isEmpty() && outbox.isIdle();
+    return super.isIdle()
+        && phase == Phase.IDLE
+        && inbox.isEmpty()
+        && outbox.isIdle()
+        && archive.isIdle();
   }
 
   /** A write in flight still answers its callers, who would otherwise be in doubt. */
@@ -156,19 +170,44 @@ final class DurableActivation extends Activation {
     }
     inbox.fetch(snapshot.metadata());
     List<EntityBatch.Mail> mail = inbox.take();
-    if (requests.isEmpty() && wakes.isEmpty() && mail.isEmpty() && !outbox.needsBatch()) {
+    if (requests.isEmpty() && wakes.isEmpty() && mail.isEmpty() && !hasOwnWork()) {
       return;
     }
     List<EntityBatch.TimedCommand> calls = new ArrayList<>(requests.size());
+    Map<String, Outcome> recalled = new HashMap<>();
     for (Request each : requests) {
+      String key = each.command.request.command().idempotencyKey();
+      Optional<Segment> segment =
+          ReplyArchive.find(snapshot.metadata(), key, millis() + clockOffset);
+      segment.flatMap(found -> archive.recall(found, key)).ifPresent(old -> recalled.put(key, old));
+      if (segment.isPresent() && !recalled.containsKey(key)) {
+        if (calls.isEmpty()) {
+          phase = Phase.READING;
+          archive.load(segment.get(), timeout(), then(replies -> resume()));
+          return;
+        }
+        break;
+      }
       each.command.limitWait(backlog());
       calls.add(new EntityBatch.TimedCommand(each.command, each.deadline + clockOffset));
     }
+    archive.unload();
     wakesInBatch = wakes.size();
     run(
         snapshot,
-        new EntityBatch.Input(outbox.acknowledgements(), wakesInBatch > 0, mail, calls),
-        List.of());
+        new EntityBatch.Input(
+            outbox.acknowledgements(), wakesInBatch > 0, mail, calls, recalled, archive.written()));
+  }
+
+  private boolean hasOwnWork() {
+    return outbox.needsBatch() || archive.written().isPresent();
+  }
+
+  private void resume() {
+    if (phase != Phase.ENDED) {
+      phase = Phase.IDLE;
+      advance();
+    }
   }
 
   private void load() {
@@ -185,61 +224,83 @@ final class DurableActivation extends Activation {
     }
     snapshot = stored.snapshot();
     version = stored.version();
+    contentType = stored.contentType();
     clockOffset = stored.time() - millis();
     phase = Phase.IDLE;
     outbox.update(version, stored.snapshot().metadata().outbox());
     notifyReceivers();
   }
 
-  /** Runs a batch, in which the {@code overdue} commands fail without reaching the handler. */
-  private void run(EntitySnapshot before, EntityBatch.Input input, List<Bytes> overdue) {
+  private void run(EntitySnapshot before, EntityBatch.Input input) {
     phase = Phase.RUNNING;
     batchBegan = millis();
     long offset = clockOffset;
     long firstId = host.world().random().nextLong(1, Ranges.MAX_NUMBER);
-    CallWatch watch = type.watch();
-    LongSupplier clock = () -> Math.floorDiv(watch.nanos(), 1_000_000) + offset;
-    TimeLimit limit =
-        new TimeLimit(
-            host.world(),
-            watch,
-            command -> {
-              // The interrupted thread may never return, so another one repeats the batch.
-              if (phase != Phase.ENDED) {
-                run(before, input, Stream.concat(overdue.stream(), Stream.of(command)).toList());
-              }
-            });
-    Consumer<Runnable> finish =
-        next ->
-            host.inStep()
-                .accept(
-                    () -> {
-                      if (limit.stop()) {
-                        next.run();
-                      }
-                    });
-    Runnable batch =
-        () -> {
-          WatchedHandler handler = new WatchedHandler(type, entity.key(), watch, overdue);
-          EntityBatch.Output output =
-              new EntityBatch(entity, handler, before, clock, firstId).run(input);
-          finish.accept(() -> commit(input, output));
-        };
-    limit.start();
-    type.execute(() -> Handlers.call(batch, thrown -> finish.accept(() -> abort(thrown))));
+    Function<Evaluator, EntityBatch.Output> batch =
+        handler -> new EntityBatch(entity, handler, before, offset, firstId).run(input);
+    HostedType type = host.types().find(entity.type()).orElse(null);
+    if (type instanceof HostedType.Durable local) {
+      contentType = local.contentType();
+      Consumer<Result<EntityBatch.Output>> done = then(output -> commit(input, output));
+      new WatchedRun<>(host, local, entity.key(), batch, () -> phase != Phase.ENDED, done).start();
+    } else if (type != null) {
+      end(HostContext.notDurable(entity));
+    } else {
+      RemoteBatch remote = new RemoteBatch(host, entity, before.state(), batch);
+      remote.collect().ifPresentOrElse(output -> commit(input, output), () -> ask(remote, input));
+    }
   }
 
-  /** The batch itself has failed, for example for lack of memory. */
-  private void abort(Throwable thrown) {
-    if (phase != Phase.ENDED) {
-      end(new Rejected(Failure.Kind.UNAVAILABLE, ApiFailures.reason(thrown)));
+  private void ask(RemoteBatch batch, EntityBatch.Input input) {
+    Hosts.Host remote = host.hostOf(entity, position).orElse(null);
+    if (remote == null) {
+      withoutHost(batch, input);
+    } else if (!HostContext.isDurable(remote)) {
+      end(HostContext.notDurable(entity));
+    } else {
+      Consumer<Result<RemoteBatch.Completed>> done =
+          then(
+              completed -> {
+                contentType = completed.contentType();
+                commit(input, completed.output());
+              });
+      batch.evaluate(
+          remote,
+          result -> {
+            if (!result.hasFailed(Failure.Kind.UNAVAILABLE) || !retry()) {
+              done.accept(result);
+            }
+          });
+    }
+  }
+
+  /** Begins the batch anew after a pause, or returns false if that has happened too often. */
+  private boolean retry() {
+    boolean mayRetry = ++attempts <= MAX_ATTEMPTS;
+    if (mayRetry) {
+      host.world().after(RETRY_DELAY, this::resume);
+    }
+    return mayRetry;
+  }
+
+  /** Returns the waiting work to its senders, who retry. Only the outbox goes on. */
+  private void withoutHost(RemoteBatch batch, EntityBatch.Input input) {
+    if (host.hosts().isSearching(HostedName.Kind.ENTITY, entity.type()) && retry()) {
+      return;
+    }
+    attempts = 0;
+    if (requests.isEmpty() && wakes.isEmpty() && input.mail().isEmpty()) {
+      commit(input, batch.withoutHost());
+    } else {
+      rejectAll(host.withoutHost(entity));
+      outbox.update(version, Objects.requireNonNull(snapshot).metadata().outbox());
+      phase = Phase.IDLE;
+      notifyReceivers();
     }
   }
 
   private void commit(EntityBatch.Input input, EntityBatch.Output output) {
-    if (phase == Phase.ENDED) {
-      return;
-    }
+    attempts = 0;
     requestsInBatch = output.responses().size();
     long handled =
         requests.stream().limit(requestsInBatch).filter(each -> !each.command.isSkipped()).count();
@@ -259,8 +320,7 @@ final class DurableActivation extends Activation {
           };
       EntitySnapshot after = output.snapshot();
       Optional<Duration> alarm = after.alarm(after.metadata().clock());
-      host.records()
-          .write(entity, version, after, type.contentType(), alarm, timeout(), then(written));
+      host.records().write(entity, version, after, contentType, alarm, timeout(), then(written));
     } else {
       phase = Phase.READING;
       Consumer<EntityRecords.Stored> validated =
@@ -285,6 +345,7 @@ final class DurableActivation extends Activation {
     woken.clear();
     inbox.committed(output.acknowledgements());
     outbox.committed(input.acknowledgements());
+    archive.committed(input.archived(), after.metadata());
     output.timerFailure().ifPresent(problem -> host.warnings().report(entity, problem));
     outbox.update(version, after.metadata().outbox());
     outbox.send();
@@ -294,8 +355,7 @@ final class DurableActivation extends Activation {
       end(new Rejected(Failure.Kind.UNAVAILABLE, "the node's cache of states is full"));
     } else {
       inbox.cleanUp(after.metadata(), input.isWoken() && after.state().isEmpty(), millis());
-      phase = Phase.IDLE;
-      advance();
+      resume();
     }
   }
 
@@ -341,11 +401,15 @@ final class DurableActivation extends Activation {
 
   private void end(Message response) {
     phase = Phase.ENDED;
+    rejectAll(response);
+    table.remove(this);
+  }
+
+  private void rejectAll(Message response) {
     requests.forEach(request -> request.respond().accept(response));
     requests.clear();
     wakes.forEach(respond -> respond.accept(response));
     wakes.clear();
     inbox.rejectAll(response);
-    table.remove(this);
   }
 }

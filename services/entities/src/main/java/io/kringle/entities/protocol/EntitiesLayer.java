@@ -1,6 +1,7 @@
 package io.kringle.entities.protocol;
 
 import io.kringle.Finding;
+import io.kringle.HostedName;
 import io.kringle.common.Result;
 import io.kringle.entities.EntitiesConfig;
 import io.kringle.entities.messages.EntityId;
@@ -11,12 +12,14 @@ import io.kringle.entities.messages.EntityMessage.Invoke;
 import io.kringle.entities.messages.EntityMessage.Locate;
 import io.kringle.entities.messages.EntityMessage.Notify;
 import io.kringle.entities.messages.EntityMessage.Wake;
+import io.kringle.entities.messages.HostingMessage.TypeOptions;
 import io.kringle.entities.messages.MaintenanceMessage.DropMessage;
 import io.kringle.entities.messages.MaintenanceMessage.DropTimer;
 import io.kringle.entities.messages.MaintenanceMessage.Inspect;
 import io.kringle.entities.messages.MaintenanceMessage.ListEntities;
 import io.kringle.entities.messages.MaintenanceMessage.Purge;
 import io.kringle.node.spi.HealthReport;
+import io.kringle.node.spi.Hosts;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -32,6 +35,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -63,16 +68,22 @@ public final class EntitiesLayer implements Layer {
    *
    * @param inStep runs a task in a later step of this instance of the node; thread-safe
    */
-  public void start(TypeRegistry registry, Consumer<Runnable> inStep) {
+  public void start(TypeRegistry registry, Hosts hosts, Sinks sinks, Consumer<Runnable> inStep) {
     Routing routing = context.routing();
     EntityRecords records = new EntityRecords(context.records(), context.codec());
     HostContext shared =
-        new HostContext(context.world(), routing, records, table, warnings, inStep);
+        new HostContext(
+            context.world(), routing, records, table, warnings, registry, hosts, sinks, inStep);
     Maintenance maintenance = new Maintenance(shared);
     serve(maintenance);
-    EntityHost local = new EntityHost(context.ring(), shared, registry, maintenance);
+    EntityHost local = new EntityHost(context.ring(), shared, maintenance);
+    GuestEntities guests = new GuestEntities(shared);
+    hosts.serve(
+        HostedName.Kind.ENTITY,
+        () -> offers(registry),
+        (name, owner, request, responder) -> guests.handle(name, request, responder));
     host = Optional.of(local);
-    types = registry::names;
+    types = registry::served;
     activations = registry::activations;
     routing.onDeliver(Locate.class, (delivery, request, responder) -> local.locate(responder));
     on(Invoke.class, local::invoke);
@@ -94,6 +105,16 @@ public final class EntitiesLayer implements Layer {
                 client.lost(peer);
               }
             });
+  }
+
+  private static SortedMap<String, Message> offers(TypeRegistry registry) {
+    SortedMap<String, Message> offers = new TreeMap<>();
+    for (String name : registry.names()) {
+      registry
+          .find(name)
+          .ifPresent(type -> offers.put(name, new TypeOptions(type instanceof HostedType.Durable)));
+    }
+    return offers;
   }
 
   /**
@@ -195,10 +216,14 @@ public final class EntitiesLayer implements Layer {
     Map<String, IntSummaryStatistics> mailboxes = new LinkedHashMap<>();
     types.get().forEach(type -> mailboxes.put(type, new IntSummaryStatistics()));
     table.forEach(
-        activation ->
+        activation -> {
+          // A guest is counted by the owner of its key.
+          if (activation.proxy() == 0) {
             mailboxes
                 .computeIfAbsent(activation.entity.type(), type -> new IntSummaryStatistics())
-                .accept(activation.messages()));
+                .accept(activation.messages());
+          }
+        });
     return mailboxes;
   }
 

@@ -16,6 +16,7 @@ import io.kringle.entities.messages.EntityMessage.Rejected;
 import io.kringle.entities.messages.EntityMetadata;
 import io.kringle.entities.messages.EntityMetadata.Cursor;
 import io.kringle.entities.messages.EntityMetadata.Outgoing;
+import io.kringle.entities.messages.Receiver;
 import io.kringle.entities.protocol.HostedType.Transition;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,13 +26,14 @@ import java.util.function.LongSupplier;
 
 /**
  * Runs a durable entity's handler on all its waiting work, and changes a {@link Draft}:
- * acknowledgements, due timers, messages of other entities and commands, in that order. It runs on
- * a handler thread, and shares nothing mutable with the node. Its responses are valid only once its
- * result is committed.
+ * acknowledgements, due timers, messages of other entities and commands, in that order. It ends
+ * early at a command for which its {@link Evaluator} is not ready. It may run on a handler thread,
+ * and shares nothing mutable with the node. Its responses are valid only once its result is
+ * committed.
  */
 final class EntityBatch {
   /** The time after which a batch begins no further command. */
-  private static final long MAX_MILLIS = 250;
+  static final long MAX_MILLIS = 250;
 
   private static final long TIMER_RETRY_MILLIS = 5_000;
 
@@ -42,15 +44,24 @@ final class EntityBatch {
   private static final Rejected REPLIES_PENDING =
       new Rejected(Failure.Kind.UNAVAILABLE, "it holds too many unacknowledged replies");
 
+  private static final Rejected ARCHIVE_PENDING =
+      new Rejected(
+          Failure.Kind.UNAVAILABLE, "it is storing its earlier replies to idempotency keys");
+
   private static final Rejected EXPIRED =
       new Rejected(Failure.Kind.UNAVAILABLE, "the command has waited far beyond its timeout");
 
   private final EntityId entity;
-  private final WatchedHandler handler;
+  private final Evaluator handler;
   private final Draft draft;
 
   /** The entity's clock, which advances while handlers run. */
   private final LongSupplier clock;
+
+  private final long clockOffset;
+
+  /** Whether the batch has ended early. */
+  private boolean isCut;
 
   /** A command, with its caller's deadline on the entity's clock. */
   record TimedCommand(QueuedCommand queued, long deadline) {
@@ -72,16 +83,19 @@ final class EntityBatch {
    *
    * @param acknowledgements the last message that each receiver has handled
    * @param isWoken whether the alarm has fired, and so must be set again
+   * @param recalled the archived outcomes for the idempotency keys of the calls
    */
   record Input(
-      Map<EntityId, Long> acknowledgements,
+      Map<Receiver, Long> acknowledgements,
       boolean isWoken,
       List<Mail> mail,
-      List<TimedCommand> calls) {}
+      List<TimedCommand> calls,
+      Map<String, Outcome> recalled,
+      Optional<ReplyArchive.Written> archived) {}
 
   /**
-   * The result of a batch, with the responses in the order of the input. Calls beyond the responses
-   * wait for the next batch.
+   * The result of a batch, with the responses in the order of the input. Mail and calls beyond the
+   * responses wait for the next batch.
    *
    * @param needsWrite if false, it suffices to check that the record is unchanged
    */
@@ -93,16 +107,27 @@ final class EntityBatch {
       List<Acknowledged> acknowledgements,
       List<EntityMessage> responses) {}
 
+  /** {@code clockOffset} is the entity's clock minus the node's, in milliseconds. */
   EntityBatch(
-      EntityId entity,
-      WatchedHandler handler,
-      EntitySnapshot before,
-      LongSupplier clock,
-      long firstId) {
+      EntityId entity, Evaluator handler, EntitySnapshot before, long clockOffset, long firstId) {
     this.entity = entity;
     this.handler = handler;
-    this.clock = clock;
+    this.clockOffset = clockOffset;
+    clock = () -> toEntityMillis(handler.nanos());
     draft = new Draft(before, clock, firstId);
+  }
+
+  private long toEntityMillis(long nodeNanos) {
+    return Math.floorDiv(nodeNanos, 1_000_000) + clockOffset;
+  }
+
+  private long decisionTime() {
+    return toEntityMillis(handler.decisionNanos());
+  }
+
+  private boolean mayHandle(Bytes command) {
+    isCut = isCut || !handler.isReady(draft.state(), command);
+    return !isCut;
   }
 
   Output run(Input input) {
@@ -112,8 +137,17 @@ final class EntityBatch {
     draft.acknowledge(input.acknowledgements());
     Optional<String> timerFailure = fireTimers();
     List<Acknowledged> acknowledgements = new ArrayList<>();
-    input.mail().forEach(mail -> acknowledgements.add(receive(mail)));
-    List<EntityMessage> responses = respond(input.calls());
+    for (Mail mail : input.mail()) {
+      if (!isCut && (mail.messages().isEmpty() || mayHandle(mail.messages().get(0).command()))) {
+        acknowledgements.add(receive(mail));
+      }
+    }
+    draft.receipts.recall(input.recalled());
+    List<EntityMessage> responses = isCut ? List.of() : respond(input.calls());
+    if (input.archived().isPresent()) {
+      draft.receipts.archived(input.archived().get());
+      draft.requireWrite();
+    }
     return new Output(
         draft.snapshot(),
         draft.bytes() + draft.state().map(Bytes::size).orElse(0),
@@ -125,8 +159,8 @@ final class EntityBatch {
 
   private Optional<String> fireTimers() {
     Optional<String> problem = Optional.empty();
-    for (EntityMetadata.Timer timer : draft.dueTimers()) {
-      if (draft.has(timer)) {
+    for (EntityMetadata.Timer timer : draft.dueTimers(decisionTime())) {
+      if (draft.has(timer) && mayHandle(timer.command())) {
         draft.removeTimer(timer.name());
         Optional<Failed> failure = apply(timer.command(), 0);
         if (failure.isPresent()) {
@@ -146,6 +180,9 @@ final class EntityBatch {
     long last = mail.cursor();
     Optional<Failed> failure = Optional.empty();
     for (Outgoing message : mail.messages()) {
+      if (!mayHandle(message.command())) {
+        break;
+      }
       failure = apply(message.command(), new Cursor(mail.sender(), 0).bytes());
       if (failure.isPresent()) {
         break;
@@ -182,10 +219,11 @@ final class EntityBatch {
   /** Responds to the first calls. It ends in time for their callers, who wait for the commit. */
   private List<EntityMessage> respond(List<TimedCommand> calls) {
     List<EntityMessage> responses = new ArrayList<>(calls.size());
-    long end = clock.getAsLong() + MAX_MILLIS;
+    long end = decisionTime() + MAX_MILLIS;
     for (TimedCommand call : calls) {
       if (obstacle(call).isEmpty()) {
-        if (!responses.isEmpty() && clock.getAsLong() >= end) {
+        if ((!responses.isEmpty() && decisionTime() >= end)
+            || (isNew(call.request()) && !mayHandle(call.request().command().payload()))) {
           break;
         }
         end = Math.min(end, call.deadline() - call.request().timeoutMillis() / 10);
@@ -195,8 +233,16 @@ final class EntityBatch {
     return responses;
   }
 
+  /** Whether a command is next in its session, and no earlier outcome answers it. */
+  private boolean isNew(Invoke request) {
+    long last = draft.receipts.last(request);
+    return request.previous() <= last
+        && request.sequence() > last
+        && draft.receipts.keyedReply(request).isEmpty();
+  }
+
   private Optional<Failed> obstacle(TimedCommand call) {
-    return call.queued().obstacle(handler.watch().nanos());
+    return call.queued().obstacle(handler.decisionNanos());
   }
 
   private EntityMessage respond(TimedCommand call) {
@@ -228,7 +274,7 @@ final class EntityBatch {
   }
 
   /** Answers a known idempotency key, which needs room for at most a new session. */
-  private EntityMessage repeat(TimedCommand call, Handled earlier) {
+  private EntityMessage repeat(TimedCommand call, Outcome earlier) {
     if (!fits(EntityMetadata.ELEMENT_BYTES, Draft.MAX_BYTES)) {
       return full();
     }
@@ -270,9 +316,11 @@ final class EntityBatch {
     }
     boolean isKeyed = ReceiptTable.isKeyed(call.request());
     if (isKeyed && draft.receipts.keyedBytes() + cost > MAX_KEYED_BYTES) {
-      return new Rejected(
-          Failure.Kind.OVERLOADED,
-          entity + " remembers too many idempotency keys and their replies; retry in some minutes");
+      return draft.receipts.settledKeyedBytes() + cost <= MAX_KEYED_BYTES
+          ? ARCHIVE_PENDING
+          : new Rejected(
+              Failure.Kind.OVERLOADED,
+              entity + " remembers too many idempotency keys; retry in some minutes");
     }
     int limit = added > 0 || isKeyed ? Draft.MAX_CALLER_BYTES : Draft.MAX_BYTES;
     if (!fits(growth, limit)) {
@@ -299,7 +347,7 @@ final class EntityBatch {
             + " for more");
   }
 
-  private static Failed tooLarge(long bytes) {
+  static Failed tooLarge(long bytes) {
     return new Failed(
         Failure.Kind.TOO_LARGE,
         "the messages, timers and reply of the command take %d bytes; the maximum is %d"

@@ -1,6 +1,5 @@
 package io.kringle.entities.protocol;
 
-import io.kringle.Names;
 import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -13,6 +12,7 @@ import io.kringle.entities.messages.EntityMessage.Notify;
 import io.kringle.entities.messages.EntityMessage.Owner;
 import io.kringle.entities.messages.EntityMessage.Rejected;
 import io.kringle.entities.messages.EntityMessage.Wake;
+import io.kringle.node.spi.Hosts;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.RingView;
@@ -35,12 +35,12 @@ final class EntityHost {
   private final Maintenance maintenance;
   private boolean isStopping;
 
-  EntityHost(RingView ring, HostContext context, TypeRegistry registry, Maintenance maintenance) {
+  EntityHost(RingView ring, HostContext context, Maintenance maintenance) {
     this.maintenance = maintenance;
     this.ring = ring;
     this.context = context;
     this.table = context.table();
-    this.registry = registry;
+    this.registry = context.types();
   }
 
   void locate(Responder responder) {
@@ -104,47 +104,58 @@ final class EntityHost {
   private @Nullable Activation activate(
       EntityId entity, boolean mustBeDurable, Consumer<Message> respond) {
     Activation active = table.use(entity);
-    if (active != null && (!mustBeDurable || active instanceof DurableActivation)) {
+    boolean isPlaced = active != null && active.isPlaced();
+    if (isPlaced && (!mustBeDurable || active instanceof DurableActivation)) {
       return active;
     }
     Id position = entity.position();
-    HostedType type = registry.find(entity.type()).orElse(null);
     if (isStopping || !ring.ownsArc() || !ring.owns(position)) {
       respond.accept(new NotOwner());
-    } else if (type == null) {
-      respond.accept(
-          new Rejected(
-              Failure.Kind.NO_SERVICE,
-              "node %s has no entity type %s; register it on every member"
-                  .formatted(ring.self(), Names.abbreviate(entity.type()))));
-    } else if (mustBeDurable && (active != null || type instanceof HostedType.Actors)) {
-      respond.accept(new Rejected(Failure.Kind.INVALID, entity + " is not durable"));
+      return null;
+    }
+    table.stopIf(entity, misplaced -> !isPlaced);
+    Optional<HostedType> type = registry.find(entity.type());
+    Optional<Hosts.Host> host =
+        type.isEmpty() ? context.hostOf(entity, position) : Optional.empty();
+    boolean isActor =
+        isPlaced
+            || type.filter(HostedType.Actors.class::isInstance).isPresent()
+            || host.filter(other -> !HostContext.isDurable(other)).isPresent();
+    // An alarm needs no host to deliver the outbox.
+    if (type.isEmpty() && host.isEmpty() && !mustBeDurable) {
+      respond.accept(context.withoutHost(entity));
+    } else if (mustBeDurable && isActor) {
+      respond.accept(HostContext.notDurable(entity));
     } else if (maintenance.isChanging(entity)) {
       respond.accept(new Rejected(Failure.Kind.UNAVAILABLE, "an operator is changing it"));
-    } else if (table.isStopping(entity)) {
-      respond.accept(new Rejected(Failure.Kind.UNAVAILABLE, "it is still stopping"));
     } else {
-      Optional<Rejected> rejection = table.makeRoom();
+      Optional<Rejected> rejection = table.makeRoom(entity);
       if (rejection.isEmpty()) {
-        return start(entity, position, type);
+        return start(
+            isActor
+                ? actor(entity, position, type, host)
+                : new DurableActivation(context, entity, position));
       }
       respond.accept(rejection.get());
     }
     return null;
   }
 
-  private Activation start(EntityId entity, Id position, HostedType type) {
-    Activation activation =
-        type instanceof HostedType.Actors actors
-            ? new ActorActivation(context, entity, position, actors)
-            : new DurableActivation(context, entity, position, (HostedType.Durable) type);
+  private Activation actor(
+      EntityId entity, Id position, Optional<HostedType> type, Optional<Hosts.Host> host) {
+    return type.orElse(null) instanceof HostedType.Actors actors
+        ? new ActorActivation(context, entity, position, actors, 0)
+        : new ActorProxy(context, entity, position, host.orElseThrow());
+  }
+
+  private Activation start(Activation activation) {
     table.add(activation);
-    registry.activated(entity.type());
+    registry.activated(activation.entity.type());
     return activation;
   }
 
   void ownershipChanged() {
-    table.stopIf(activation -> !ring.owns(activation.position));
+    table.stopIf(activation -> activation.proxy() == 0 && !ring.owns(activation.position));
   }
 
   /** Lets the actors finish their mailboxes, but does not wait long for one that is blocked. */

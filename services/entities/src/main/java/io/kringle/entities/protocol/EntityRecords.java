@@ -6,6 +6,8 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMetadata;
+import io.kringle.entities.messages.EntityMetadata.ArchivedReplies;
+import io.kringle.entities.messages.EntityMetadata.KeyedReply;
 import io.kringle.entities.messages.MaintenanceMessage.Page;
 import io.kringle.replication.Edit;
 import io.kringle.replication.KeyScan;
@@ -62,13 +64,14 @@ record EntityRecords(Records records, Codec codec) {
   }
 
   private Optional<EntityMetadata> metadata(Bytes data) {
-    if (data.size() == 0) {
-      return Optional.of(EntityMetadata.EMPTY);
-    }
+    return data.size() == 0
+        ? Optional.of(EntityMetadata.EMPTY)
+        : decode(EntityMetadata.class, data);
+  }
+
+  private <T> Optional<T> decode(Class<T> type, Bytes data) {
     try {
-      return codec.decode(data.array()) instanceof EntityMetadata metadata
-          ? Optional.of(metadata)
-          : Optional.empty();
+      return Optional.of(codec.decode(data.array())).filter(type::isInstance).map(type::cast);
     } catch (MalformedMessageException malformed) {
       return Optional.empty();
     }
@@ -96,6 +99,33 @@ record EntityRecords(Records records, Codec codec) {
             0),
         timeout,
         done);
+  }
+
+  /** Stores replies in a record of their own. */
+  void writeReplies(
+      String key,
+      ArchivedReplies replies,
+      Duration timeToLive,
+      Consumer<Result<WriteOutcome>> done) {
+    Optional<Bytes> value = Optional.of(Bytes.of(codec.encode(replies)));
+    records.write(
+        new Write(key, WriteCondition.NONE, value, Optional.of(timeToLive)), MAX_TIMEOUT, done);
+  }
+
+  /** Reads what {@link #writeReplies} has stored; nothing if that is gone or unreadable. */
+  void readReplies(String key, Duration timeout, Consumer<Result<List<KeyedReply>>> done) {
+    records.read(
+        key,
+        timeout,
+        result ->
+            done.accept(
+                result.map(
+                    record ->
+                        record
+                            .value()
+                            .flatMap(data -> decode(ArchivedReplies.class, data))
+                            .map(ArchivedReplies::replies)
+                            .orElse(List.of()))));
   }
 
   /** Lists the entities of a type that have a state or an alarm, as all with a backlog do. */

@@ -43,6 +43,7 @@ record EntitySnapshot(Optional<Bytes> state, EntityMetadata metadata, boolean wa
           Stream.of(
                   metadata.sessions().stream().map(Session::expires),
                   metadata.keyedReplies().stream().map(KeyedReply::expires),
+                  metadata.archive().stream().map(EntityMetadata.Segment::expires),
                   metadata.cursors().stream().map(any -> now + CLEANUP_MILLIS))
               .flatMap(times -> times)
               .max(Long::compare)

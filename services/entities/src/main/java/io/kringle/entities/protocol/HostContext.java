@@ -1,7 +1,16 @@
 package io.kringle.entities.protocol;
 
+import io.kringle.HostedName;
+import io.kringle.common.Failure;
+import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage.Rejected;
+import io.kringle.entities.messages.HostingMessage.TypeOptions;
+import io.kringle.node.spi.Hosts;
+import io.kringle.ring.Id;
 import io.kringle.ring.World;
 import io.kringle.routing.Routing;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -15,4 +24,25 @@ record HostContext(
     EntityRecords records,
     ActivationTable table,
     StuckEntities warnings,
-    Consumer<Runnable> inStep) {}
+    TypeRegistry types,
+    Hosts hosts,
+    Sinks sinks,
+    Consumer<Runnable> inStep) {
+  /** Returns the other node that runs the code of an entity. */
+  Optional<Hosts.Host> hostOf(EntityId entity, Id position) {
+    return hosts.choose(HostedName.Kind.ENTITY, entity.type(), position, List.of());
+  }
+
+  static boolean isDurable(Hosts.Host host) {
+    return !(host.options() instanceof TypeOptions options) || options.isDurable();
+  }
+
+  Rejected withoutHost(EntityId entity) {
+    return new Rejected(
+        Failure.Kind.NO_SERVICE, hosts.explainAbsence(HostedName.Kind.ENTITY, entity.type()));
+  }
+
+  static Rejected notDurable(EntityId entity) {
+    return new Rejected(Failure.Kind.INVALID, entity + " is not durable");
+  }
+}

@@ -3,10 +3,11 @@ package io.kringle.entities.protocol;
 import io.kringle.EntityType;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
-import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Command;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Outcome;
+import io.kringle.entities.messages.HostingMessage.Send;
+import io.kringle.entities.messages.HostingMessage.TimerChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,11 @@ public sealed interface HostedType {
     /** Runs a task on a thread that may call {@link #handle}. */
     void execute(Runnable task);
 
-    /** Calls the application's function, and never throws. An empty state is the initial one. */
+    /**
+     * Calls the application's function. An empty state is the initial one.
+     *
+     * @throws io.kringle.UnfinishedException if the process that was to run it is gone
+     */
     Result<Transition> handle(String key, Optional<Bytes> state, Bytes command);
 
     /** Returns the media type of the states. */
@@ -43,12 +48,6 @@ public sealed interface HostedType {
       Handled response,
       List<Send> messages,
       List<TimerChange> timers) {}
-
-  /** A message to another entity. */
-  record Send(EntityId to, Bytes command) {}
-
-  /** Starts a timer, or cancels it if there is no command. */
-  record TimerChange(String name, long delayMillis, Optional<Bytes> command) {}
 
   /** A type whose entities are actors that keep their state in memory. */
   non-sealed interface Actors extends HostedType {

@@ -201,8 +201,9 @@ final class Inbox {
         : inBatch.stream().map(fetch -> Objects.requireNonNull(fetch.mail)).toList();
   }
 
+  /** Mail beyond the responses waits for the next batch. */
   void committed(List<Acknowledged> responses) {
-    for (int i = 0; i < inBatch.size(); i++) {
+    for (int i = 0; i < responses.size(); i++) {
       end(inBatch.get(i), responses.get(i));
     }
     inBatch = List.of();

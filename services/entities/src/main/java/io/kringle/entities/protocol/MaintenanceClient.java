@@ -5,12 +5,14 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Failed;
+import io.kringle.entities.messages.EntityMetadata.Outgoing;
 import io.kringle.entities.messages.MaintenanceMessage.Backlog;
 import io.kringle.entities.messages.MaintenanceMessage.Inspect;
 import io.kringle.entities.messages.MaintenanceMessage.ListEntities;
 import io.kringle.entities.messages.MaintenanceMessage.Page;
 import io.kringle.entities.messages.MaintenanceMessage.Removal;
 import io.kringle.entities.messages.MaintenanceMessage.Removed;
+import io.kringle.entities.messages.Receiver;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.routing.AskOptions;
@@ -75,16 +77,20 @@ public record MaintenanceClient(Routing routing) {
                     new EntityBacklog.Timer(
                         timer.name(), between(now, timer.due()), timer.command().array()))
             .toList(),
-        backlog.outbox().stream()
-            .map(
-                message ->
-                    new EntityBacklog.Message(
-                        message.id(),
-                        message.to().type(),
-                        message.to().key(),
-                        between(message.time(), now),
-                        message.command().array()))
-            .toList());
+        backlog.outbox().stream().map(message -> describe(message, now)).toList());
+  }
+
+  private static EntityBacklog.Message describe(Outgoing message, long now) {
+    Duration age = between(message.time(), now);
+    byte[] command = message.command().array();
+    if (message.to() instanceof EntityId entity) {
+      return new EntityBacklog.Message(
+          message.id(), "entity", entity.type(), entity.key(), age, command);
+    }
+    return message.to() instanceof Receiver.ToQueue queue
+        ? new EntityBacklog.Message(message.id(), "queue", queue.name(), "", age, command)
+        : new EntityBacklog.Message(
+            message.id(), "topic", ((Receiver.ToTopic) message.to()).name(), "", age, command);
   }
 
   private static Duration between(long fromMillis, long toMillis) {

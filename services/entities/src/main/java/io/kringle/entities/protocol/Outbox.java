@@ -1,11 +1,14 @@
 package io.kringle.entities.protocol;
 
+import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Acknowledged;
+import io.kringle.entities.messages.EntityMessage.Failed;
 import io.kringle.entities.messages.EntityMessage.Notify;
 import io.kringle.entities.messages.EntityMessage.Rejected;
 import io.kringle.entities.messages.EntityMetadata.Outgoing;
+import io.kringle.entities.messages.Receiver;
 import io.kringle.ring.Message;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
@@ -15,6 +18,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -36,21 +40,24 @@ final class Outbox {
 
   private static final int MAX_EXCERPT_BYTES = 16 * 1024;
 
+  /** The messages to a queue or topic whose acknowledgements share a commit. */
+  private static final int MAX_PUSHED = 64;
+
   private final EntityId entity;
   private final HostContext host;
   private final Runnable onChange;
-  private final Set<EntityId> notifying = new HashSet<>();
-  private final Map<EntityId, Long> acknowledged = new LinkedHashMap<>();
+  private final Set<Receiver> notifying = new HashSet<>();
+  private final Map<Receiver, Long> acknowledged = new LinkedHashMap<>();
 
   /** The receivers that have failed, with the time of that, oldest first. */
-  private final Map<EntityId, Long> failedAt = new LinkedHashMap<>();
+  private final Map<Receiver, Long> failedAt = new LinkedHashMap<>();
 
   private long version;
   private int size;
-  private Map<EntityId, List<Outgoing>> byReceiver = Collections.emptyMap();
+  private Map<Receiver, List<Outgoing>> byReceiver = Collections.emptyMap();
 
   /** The receivers that {@link #send} has not considered since the last update. */
-  private Iterator<EntityId> unvisited = Collections.emptyIterator();
+  private Iterator<Receiver> unvisited = Collections.emptyIterator();
 
   Outbox(EntityId entity, HostContext host, Runnable onChange) {
     this.entity = entity;
@@ -79,7 +86,7 @@ final class Outbox {
   /** Notifies the receivers that are not being notified. Those that have failed go last. */
   void send() {
     while (hasCapacity() && unvisited.hasNext()) {
-      EntityId receiver = unvisited.next();
+      Receiver receiver = unvisited.next();
       if (!failedAt.containsKey(receiver) && isWaiting(receiver)) {
         notifyReceiver(receiver);
       }
@@ -100,12 +107,12 @@ final class Outbox {
     return notifying.size() < MAX_CONCURRENCY;
   }
 
-  private boolean isWaiting(EntityId receiver) {
+  private boolean isWaiting(Receiver receiver) {
     return !notifying.contains(receiver) && !acknowledged.containsKey(receiver);
   }
 
   /** Returns the messages to a receiver if they spare it the read of a far larger outbox. */
-  private List<Outgoing> excerpt(EntityId receiver) {
+  private List<Outgoing> excerpt(Receiver receiver) {
     List<Outgoing> own = byReceiver.getOrDefault(receiver, List.of());
     boolean isWorthwhile =
         size >= EXCERPT_RATIO * own.size()
@@ -113,25 +120,54 @@ final class Outbox {
     return isWorthwhile ? own : List.of();
   }
 
-  private void notifyReceiver(EntityId receiver) {
+  private void notifyReceiver(Receiver receiver) {
     notifying.add(receiver);
-    host.routing()
-        .ask(
-            receiver.position(),
-            new Notify(receiver, entity, version, excerpt(receiver)),
-            OPTIONS,
-            result -> {
-              notifying.remove(receiver);
-              failedAt.remove(receiver);
-              if (!answered(receiver, result) && byReceiver.containsKey(receiver)) {
-                failedAt.put(receiver, host.world().now());
+    if (receiver instanceof EntityId other) {
+      host.routing()
+          .ask(
+              other.position(),
+              new Notify(other, entity, version, excerpt(other)),
+              OPTIONS,
+              result -> ended(receiver, result));
+    } else {
+      List<Outgoing> own = byReceiver.getOrDefault(receiver, List.of());
+      push(receiver, own.stream().limit(MAX_PUSHED).toList().iterator(), 0);
+    }
+  }
+
+  /** Sends messages to a queue or topic one by one, so that a failure cannot reorder them. */
+  private void push(Receiver receiver, Iterator<Outgoing> messages, long last) {
+    Outgoing message = messages.next();
+    host.sinks()
+        .send(
+            receiver,
+            entity.position() + "/" + message.id(),
+            message.command(),
+            failure -> {
+              if (failure.isEmpty() && messages.hasNext()) {
+                push(receiver, messages, message.id());
+              } else {
+                long reached = failure.isEmpty() ? message.id() : last;
+                Optional<Failed> lasting =
+                    failure
+                        .filter(cause -> cause.kind() != Failure.Kind.UNAVAILABLE)
+                        .map(Failed::of);
+                ended(receiver, Result.ok(new Acknowledged(reached, lasting)));
               }
-              onChange.run();
             });
   }
 
+  private void ended(Receiver receiver, Result<Message> result) {
+    notifying.remove(receiver);
+    failedAt.remove(receiver);
+    if (!answered(receiver, result) && byReceiver.containsKey(receiver)) {
+      failedAt.put(receiver, host.world().now());
+    }
+    onChange.run();
+  }
+
   /** Returns whether the receiver has handled messages, and none has failed. */
-  private boolean answered(EntityId receiver, Result<Message> result) {
+  private boolean answered(Receiver receiver, Result<Message> result) {
     if (!(result instanceof Result.Ok<Message> ok)) {
       return false;
     }
@@ -148,7 +184,7 @@ final class Outbox {
     return response.last() != 0 && response.failure().isEmpty();
   }
 
-  private void report(EntityId receiver, String reason) {
+  private void report(Receiver receiver, String reason) {
     host.warnings().report(entity, "its message to " + receiver + " fails: " + reason);
   }
 
@@ -164,11 +200,11 @@ final class Outbox {
   }
 
   /** Returns the acknowledgements for a new batch. */
-  Map<EntityId, Long> acknowledgements() {
+  Map<Receiver, Long> acknowledgements() {
     return acknowledged.isEmpty() ? Collections.emptyMap() : new LinkedHashMap<>(acknowledged);
   }
 
-  void committed(Map<EntityId, Long> acknowledgements) {
+  void committed(Map<Receiver, Long> acknowledgements) {
     acknowledged.keySet().removeAll(acknowledgements.keySet());
   }
 }

@@ -8,10 +8,12 @@ import io.kringle.entities.messages.EntityMessage.Outcome;
 import io.kringle.entities.messages.EntityMetadata;
 import io.kringle.entities.messages.EntityMetadata.KeyedReply;
 import io.kringle.entities.messages.EntityMetadata.Receipt;
+import io.kringle.entities.messages.EntityMetadata.Segment;
 import io.kringle.entities.messages.EntityMetadata.Session;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,6 +43,11 @@ final class ReceiptTable {
 
   private final Map<Long, Caller> callers = new LinkedHashMap<>();
   private final Map<String, KeyedReply> keyed = new LinkedHashMap<>();
+  private final List<Segment> archive = new ArrayList<>(0);
+
+  /** What the archive has for the idempotency keys of this batch. */
+  private Map<String, Outcome> recalled = Collections.emptyMap();
+
   private long receiptBytes;
   private long keyedBytes;
 
@@ -69,6 +76,39 @@ final class ReceiptTable {
         add(reply);
       }
     }
+    for (Segment segment : stored.archive()) {
+      if (segment.expires() > now) {
+        add(segment);
+      }
+    }
+  }
+
+  void recall(Map<String, Outcome> outcomes) {
+    recalled = outcomes;
+  }
+
+  /** Replaces replies with their segment. It must come last, since they are not recalled. */
+  void archived(ReplyArchive.Written written) {
+    for (KeyedReply reply : written.replies()) {
+      if (keyed.remove(reply.key(), reply)) {
+        keyedBytes -= reply.bytes();
+      }
+    }
+    add(written.segment());
+  }
+
+  private void add(Segment segment) {
+    archive.add(segment);
+    keyedBytes += segment.bytes();
+  }
+
+  /** Returns the most that {@link #keyedBytes} is once the archive has caught up. */
+  long settledKeyedBytes() {
+    return ReplyArchive.THRESHOLD_BYTES + archive.stream().mapToLong(Segment::bytes).sum();
+  }
+
+  List<Segment> archive() {
+    return archive;
   }
 
   /** Returns an upper bound of the encoded size. */
@@ -127,17 +167,22 @@ final class ReceiptTable {
   }
 
   /** Returns the reply to an earlier command with the same idempotency key. */
-  Optional<Handled> keyedReply(Invoke request) {
-    return Optional.ofNullable(keyed.get(request.command().idempotencyKey()))
-        .map(KeyedReply::outcome);
+  Optional<Outcome> keyedReply(Invoke request) {
+    String key = request.command().idempotencyKey();
+    KeyedReply recent = keyed.get(key);
+    return Optional.ofNullable(recent == null ? recalled.get(key) : recent.outcome());
   }
 
   void record(Invoke request, long deadline, Outcome outcome, boolean hasEffect) {
     Caller caller = caller(request.session());
     caller.last = request.sequence();
     caller.expires = Math.max(caller.expires, deadline + RETENTION_MILLIS);
+    String key = request.command().idempotencyKey();
+    if (recalled.containsKey(key) && !keyed.containsKey(key)) {
+      return;
+    }
     if (isKeyed(request) && outcome instanceof Handled handled) {
-      add(new KeyedReply(request.command().idempotencyKey(), deadline + RETENTION_MILLIS, handled));
+      add(new KeyedReply(key, deadline + RETENTION_MILLIS, handled));
     } else if (isKept(request, outcome, hasEffect)) {
       add(caller, new Receipt(request.sequence(), deadline + MARGIN_MILLIS, outcome));
     }

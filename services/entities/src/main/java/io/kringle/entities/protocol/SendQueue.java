@@ -16,6 +16,7 @@ import io.kringle.entities.messages.EntityMessage.Locate;
 import io.kringle.entities.messages.EntityMessage.NotOwner;
 import io.kringle.entities.messages.EntityMessage.Owner;
 import io.kringle.entities.messages.EntityMessage.Rejected;
+import io.kringle.node.spi.Hosts;
 import io.kringle.node.spi.admission.CallWindows;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -26,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +82,10 @@ final class SendQueue {
     long sentAt;
     boolean isInDoubt;
     boolean isCancelled;
+
+    /** When it was first rejected for lack of a host. */
+    OptionalLong unhostedSince = OptionalLong.empty();
+
     Timer expiry = Timer.NONE;
 
     PendingCommand(
@@ -217,11 +223,21 @@ final class SendQueue {
     boolean mayPass = kind == Failure.Kind.OVERLOADED || kind == Failure.Kind.NO_SERVICE;
     if (kind == Failure.Kind.UNAVAILABLE && !call.isInDoubt && !hasTimeToRetry(call)) {
       end(call, unavailable(reason));
-    } else if (kind == Failure.Kind.UNAVAILABLE || (call.isInDoubt && mayPass)) {
+    } else if (kind == Failure.Kind.UNAVAILABLE
+        || (call.isInDoubt && mayPass)
+        || (kind == Failure.Kind.NO_SERVICE && mayAwaitHost(call))) {
       retry(call, reason);
     } else {
       end(call, Result.failed(call.isInDoubt ? Failure.Kind.OUTCOME_UNKNOWN : kind, reason));
     }
+  }
+
+  private boolean mayAwaitHost(PendingCommand call) {
+    long since = call.unhostedSince.orElse(client.world.now());
+    call.unhostedSince = OptionalLong.of(since);
+    return client.world.now() - since < Hosts.MAX_WAIT.toNanos()
+        && left(call).compareTo(pause.multipliedBy(2)) > 0
+        && hasTimeToRetry(call);
   }
 
   /** An attempt that the deadline cuts short would turn a definite failure into a timeout. */

@@ -10,9 +10,12 @@ public interface TypeRegistry {
   /** Returns the names of the types, sorted. */
   List<String> names();
 
+  /** Returns those names, and those of the latest types that were activated for other hosts. */
+  List<String> served();
+
   /** Counts an activation. */
   void activated(String type);
 
-  /** Returns the number of activations since the type was registered. */
+  /** Returns the number of activations since the type was first served. */
   long activations(String type);
 }

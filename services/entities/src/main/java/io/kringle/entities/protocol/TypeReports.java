@@ -1,6 +1,7 @@
 package io.kringle.entities.protocol;
 
 import io.kringle.EntityTypeStatus;
+import io.kringle.HostedName;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
@@ -35,13 +36,19 @@ public final class TypeReports {
         Integer.toString(Math.max(0, mailboxes.getMax())));
   }
 
-  /** Adds up the reports by type, sorted by name. Skips malformed reports. */
-  public static List<EntityTypeStatus> sum(List<String> reports) {
+  /** Adds up the reports and the hosts by type, sorted by name. Skips malformed reports. */
+  public static List<EntityTypeStatus> sum(List<String> reports, List<HostedName> hosts) {
     Map<String, EntityTypeStatus> types = new TreeMap<>();
     for (String report : reports) {
       Matcher fields = REPORT.matcher(report);
       if (fields.matches()) {
         types.merge(fields.group(1), read(fields), TypeReports::add);
+      }
+    }
+    for (HostedName hosted : hosts) {
+      if (hosted.kind() == HostedName.Kind.ENTITY) {
+        EntityTypeStatus idle = new EntityTypeStatus(hosted.name(), hosted.count(), 0, 0, 0, 0);
+        types.merge(hosted.name(), idle, TypeReports::add);
       }
     }
     return List.copyOf(types.values());
@@ -50,7 +57,7 @@ public final class TypeReports {
   private static EntityTypeStatus read(Matcher fields) {
     return new EntityTypeStatus(
         fields.group(1),
-        1,
+        0,
         Long.parseLong(fields.group(2)),
         Long.parseLong(fields.group(3)),
         Long.parseLong(fields.group(4)),
@@ -60,7 +67,7 @@ public final class TypeReports {
   private static EntityTypeStatus add(EntityTypeStatus one, EntityTypeStatus other) {
     return new EntityTypeStatus(
         one.name(),
-        one.members() + other.members(),
+        one.hosts() + other.hosts(),
         one.active() + other.active(),
         one.activations() + other.activations(),
         one.messages() + other.messages(),

@@ -2,6 +2,7 @@ package io.kringle.entities.runtime;
 
 import io.kringle.DurableEntity;
 import io.kringle.EntityEffect;
+import io.kringle.UnfinishedException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -9,10 +10,11 @@ import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Failed;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Outcome;
+import io.kringle.entities.messages.HostingMessage.Send;
+import io.kringle.entities.messages.HostingMessage.TimerChange;
+import io.kringle.entities.messages.Receiver;
 import io.kringle.entities.protocol.CallWatch;
 import io.kringle.entities.protocol.HostedType;
-import io.kringle.entities.protocol.HostedType.Send;
-import io.kringle.entities.protocol.HostedType.TimerChange;
 import io.kringle.entities.protocol.HostedType.Transition;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.json.MalformedEntityException;
@@ -82,6 +84,8 @@ final class DurableType<S, C, R> implements HostedType.Durable {
   public Result<Transition> handle(String key, Optional<Bytes> stored, Bytes command) {
     try {
       return decodeAndHandle(key, stored, command);
+    } catch (UnfinishedException gone) {
+      throw gone;
     } catch (Throwable thrown) {
       Outcome outcome = EntityPayloads.outcome(thrown, types, log);
       return outcome instanceof Failed bug
@@ -118,6 +122,10 @@ final class DurableType<S, C, R> implements HostedType.Durable {
             .or(() -> effect.isDeleted() ? Optional.empty() : stored);
     List<Send> messages = new ArrayList<>(effect.messages().size());
     effect.messages().forEach(message -> messages.add(encode(message)));
+    effect.tasks().forEach(task -> messages.add(encode(new Receiver.ToQueue(task.name()), task)));
+    effect
+        .publications()
+        .forEach(news -> messages.add(encode(new Receiver.ToTopic(news.name()), news)));
     List<TimerChange> timers = new ArrayList<>(effect.timers().size());
     effect.timers().forEach(timer -> timers.add(encode(timer)));
     Optional<Bytes> reply =
@@ -126,13 +134,19 @@ final class DurableType<S, C, R> implements HostedType.Durable {
         new Transition(next, effect.isDeleted(), new Handled(reply, ""), messages, timers));
   }
 
-  @SuppressWarnings("unchecked") // Justification: the map has each class with its own type.
   private <T> Send encode(EntityEffect.Message<T> message) {
-    PayloadType<T> type =
-        (PayloadType<T>) messageTypes.computeIfAbsent(message.type().commands(), types::of);
-    return new Send(
-        new EntityId(message.type().name(), message.key()),
-        EntityPayloads.readable("a message", type, type.write(message.command())));
+    EntityId to = new EntityId(message.type().name(), message.key());
+    return encode(to, message.type().commands(), message.command());
+  }
+
+  private <T> Send encode(Receiver to, EntityEffect.Output<T> output) {
+    return encode(to, output.type(), output.value());
+  }
+
+  @SuppressWarnings("unchecked") // Justification: the map has each class with its own type.
+  private <T> Send encode(Receiver to, Class<T> declared, T value) {
+    PayloadType<T> type = (PayloadType<T>) messageTypes.computeIfAbsent(declared, types::of);
+    return new Send(to, EntityPayloads.readable("a message", type, type.write(value)));
   }
 
   /** Rounds the delay up, and covers the fraction that the entity's clock omits. */

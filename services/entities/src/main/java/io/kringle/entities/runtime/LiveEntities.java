@@ -11,6 +11,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.MemberList;
 import io.kringle.Registration;
+import io.kringle.common.BoundedMap;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
@@ -30,6 +31,8 @@ import io.kringle.entities.protocol.TypeRegistry;
 import io.kringle.entities.protocol.TypeReports;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.HostReports;
+import io.kringle.node.spi.Hosts;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.OutgoingRequests;
 import io.kringle.node.spi.ProtocolStack;
@@ -47,6 +50,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Implements {@link KringleEntities}: keeps the registered types, and creates references. */
 final class LiveEntities implements KringleEntities, EntityListing, FeatureRuntime, TypeRegistry {
@@ -55,12 +59,17 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
   /** All entities of a type share these threads, of which only blocked handlers use many. */
   private static final int MIN_CONCURRENCY = 512;
 
+  private static final int MAX_COUNTED_TYPES = 200;
+
   private final NodeContext context;
   private final OutgoingRequests outgoing;
-  private final Map<String, Registered> types = new ConcurrentHashMap<>();
+  private final Map<String, HostedType> types = new ConcurrentHashMap<>();
+
+  /** The counts of the latest types. Used in steps of the node. */
+  private final BoundedMap<String, Activations> activations = BoundedMap.lru(MAX_COUNTED_TYPES);
 
   /** The meter cannot tell the total, because the application's registry may reset or drop it. */
-  private record Registered(HostedType type, Counter meter, AtomicLong activations) {}
+  private record Activations(Counter meter, AtomicLong total) {}
 
   LiveEntities(NodeContext context) {
     this.context = context;
@@ -75,7 +84,10 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
 
   @Override
   public void attach(ProtocolStack stack) {
-    stack.layer(EntitiesLayer.class).start(this, task -> context.calls().enter(stack, task));
+    Consumer<Runnable> inStep = task -> context.calls().enter(stack, task);
+    stack
+        .layer(EntitiesLayer.class)
+        .start(this, stack.layer(Hosts.class), new LiveSinks(context.node(), inStep), inStep);
   }
 
   /** The node hosts entities until it leaves the ring, because no other node owns their keys. */
@@ -101,24 +113,19 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
   @Override
   public Registration register(EntityDefinition<?, ?> definition) {
     String name = definition.type().name();
-    context
-        .memberOnly()
-        .require(
-            "a client owns no keys, so it cannot host entities; register '"
-                + name
-                + "' on the members");
-    Registered added =
-        new Registered(
-            adapt(definition),
-            context.meters().counter("kringle.entities.activations", "type", name),
-            new AtomicLong());
+    HostedType added = adapt(definition);
     if (types.putIfAbsent(name, added) != null) {
       throw new IllegalArgumentException(
           "entity type '" + name + "' is already registered on this node");
     }
+    context.inStep(stack -> stack.layer(Hosts.class).offersChanged());
     return () -> {
       if (types.remove(name, added)) {
-        context.inStep(stack -> stack.layer(EntitiesLayer.class).passivate(name));
+        context.inStep(
+            stack -> {
+              stack.layer(Hosts.class).offersChanged();
+              stack.layer(EntitiesLayer.class).passivate(name);
+            });
       }
     };
   }
@@ -141,9 +148,8 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
               + " status'");
     }
     return TypeReports.sum(
-        ring.reports().stream()
-            .flatMap(node -> node.resources(TypeReports.KIND).stream())
-            .toList());
+        ring.reports().stream().flatMap(node -> node.resources(TypeReports.KIND).stream()).toList(),
+        HostReports.read(ring));
   }
 
   @Override
@@ -210,7 +216,7 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
 
   @Override
   public Optional<HostedType> find(String type) {
-    return Optional.ofNullable(types.get(type)).map(Registered::type);
+    return Optional.ofNullable(types.get(type));
   }
 
   @Override
@@ -219,17 +225,29 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
   }
 
   @Override
+  public List<String> served() {
+    return Stream.concat(types.keySet().stream(), activations.keySet().stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Hosts can invent types, so only the first ones get a meter of their own. */
+  @Override
   public void activated(String type) {
-    Registered registered = types.get(type);
-    if (registered != null) {
-      registered.meter().increment();
-      registered.activations().incrementAndGet();
+    Activations counted = activations.get(type);
+    if (counted == null) {
+      String label = activations.size() < MAX_COUNTED_TYPES ? type : "other";
+      Counter meter = context.meters().counter("kringle.entities.activations", "type", label);
+      counted = new Activations(meter, new AtomicLong());
+      activations.put(type, counted);
     }
+    counted.meter().increment();
+    counted.total().incrementAndGet();
   }
 
   @Override
   public long activations(String type) {
-    Registered registered = types.get(type);
-    return registered == null ? 0 : registered.activations().get();
+    return activations.find(type).map(counted -> counted.total().get()).orElse(0L);
   }
 }

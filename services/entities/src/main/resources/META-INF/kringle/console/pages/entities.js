@@ -4,7 +4,7 @@ import { Card, Empty, Figures, Heading, Loaded, Table, canUseNames, format, get,
 
 const COLUMNS = [
   { title: 'Type', cell: (type) => html`<strong>${type.name}</strong>` },
-  { title: 'Members', kind: 'number optional', cell: (type) => format.count(type.members) },
+  { title: 'Hosts', kind: 'number optional', cell: (type) => format.count(type.hosts) },
   { title: 'Active', kind: 'number', cell: (type) => format.count(type.active) },
   { title: 'Activations', kind: 'number optional', cell: (type) => format.count(type.activations) },
   { title: 'Messages', kind: 'number', cell: (type) => format.count(type.messages) },
@@ -19,12 +19,12 @@ function Totals({ types }) {
 function Entities() {
   const loaded = useLoad(() => get('/v1/entities'), [], 3000);
   return html`
-    <${Heading} title="Entities" about="A message counts until its entity has answered it. Every member should host every type." />
+    <${Heading} title="Entities" about="A message counts until its entity has answered it." />
     ${loaded.data && html`<${Totals} types=${loaded.data.types} />`}
     <${Card} title="By type">
       <${Loaded} from=${loaded}>${({ types }) => html`
         <${Table} columns=${COLUMNS} rows=${types} id=${(type) => type.name}>
-          <${Empty} title="No entities">A type is listed once a member has registered it.<//>
+          <${Empty} title="No entities">A type is listed once a member or a client has registered it.<//>
         <//>`}<//>
     <//>`;
 }

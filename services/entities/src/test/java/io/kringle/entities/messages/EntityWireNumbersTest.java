@@ -15,11 +15,11 @@ final class EntityWireNumbersTest {
     assertThat(schema.types().values())
         .<Class<?>>map(type -> type)
         .containsAll(
-            Stream.of(EntityMessage.class, MaintenanceMessage.class)
+            Stream.of(EntityMessage.class, MaintenanceMessage.class, HostingMessage.class)
                 .flatMap(type -> Stream.of(type.getDeclaredClasses()))
                 .filter(Class::isRecord)
                 .toList())
         .contains(EntityMetadata.class.getDeclaredClasses());
-    assertThat(schema.types().keySet()).allMatch(number -> number >= 750 && number < 780);
+    assertThat(schema.types().keySet()).allMatch(number -> number >= 750 && number < 800);
   }
 }

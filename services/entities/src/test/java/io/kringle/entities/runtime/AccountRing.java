@@ -9,6 +9,7 @@ import io.kringle.KringleException.Kind;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.runtime.Accounts.Account;
 import io.kringle.entities.runtime.Accounts.Order;
+import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
@@ -36,9 +37,16 @@ abstract class AccountRing {
             .set("entities.max-active", 50)
             .set("entities.idle-timeout", "20s")
             .set("replication.tombstone-age", "1m")
-            .beforeMemberJoin(node -> node.entities().register(accounts.definition()))
+            .beforeJoin(this::register)
             .start();
     run(5);
+  }
+
+  /** Is called for each node that starts. */
+  void register(Kringle node) {
+    if (!Endpoint.parse(node.endpoint()).isClient()) {
+      node.entities().register(accounts.definition());
+    }
   }
 
   @AfterEach

@@ -287,15 +287,4 @@ final class ActorEntitiesTest {
   void actorRejectsAnIdempotencyKey() {
     assertFails(Kind.INVALID, ref("keyed").ask("a", CallOptions.timeout("5s").idempotencyKey("k")));
   }
-
-  @Test
-  void clientCannotHostEntities() {
-    assertThatExceptionOfType(KringleException.class)
-        .isThrownBy(
-            () ->
-                client
-                    .entities()
-                    .register(ActorEntity.of(TYPE, system, ActorEntitiesTest::start, Request::new)))
-        .withMessageContaining("on the members");
-  }
 }

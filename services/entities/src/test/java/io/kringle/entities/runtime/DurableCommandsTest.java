@@ -212,14 +212,15 @@ final class DurableCommandsTest extends AccountRing {
   }
 
   @Test
-  void idempotencyKeysAtTheirLimitBlockOnlyNewKeys() {
+  void largeRepliesToIdempotencyKeysSlowCommandsWithoutFailingThem() {
     EntityRef<Integer, String> padded = padded();
     CallOptions options = CallOptions.timeout("5s");
-    IntStream.range(0, 3).forEach(i -> get(padded.ask(120_000, options.idempotencyKey("k" + i))));
-    assertFails(Kind.OVERLOADED, padded.ask(120_000, options.idempotencyKey("new")))
-        .withMessageContaining("idempotency keys");
+    IntStream.range(0, 12)
+        .mapToObj(i -> padded.ask(120_000, options.idempotencyKey("k" + i)))
+        .toList()
+        .forEach(this::get);
     assertThat(get(padded.ask(120_000, options.idempotencyKey("k1")))).startsWith("1 ");
-    assertThat(get(padded.ask(120_000))).startsWith("3 ");
+    assertThat(get(padded.ask(120_000))).startsWith("12 ");
   }
 
   @Test

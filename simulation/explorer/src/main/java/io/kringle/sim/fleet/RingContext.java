@@ -134,6 +134,26 @@ public final class RingContext extends RunContext {
     return mayNeedCuts;
   }
 
+  /** Returns whether the clients of this run host services and entities. */
+  public boolean doClientsHost() {
+    return (hasOperator || config.clientNodes() > 0) && placement() != 0;
+  }
+
+  /**
+   * Returns whether a process hosts services and entities. By the seed, a run with clients has them
+   * on the members, on the clients, or on the clients and every second member.
+   */
+  public boolean hosts(Application node) {
+    return node.isClient()
+        ? doClientsHost()
+        : !doClientsHost() || (placement() == 2 && fleet.all().indexOf(node.machine()) % 2 == 0);
+  }
+
+  /** Every third seed has clients, so that remainder says nothing more. */
+  private int placement() {
+    return Math.floorMod(config.seed() / 3, 3);
+  }
+
   /** Returns whether two processes run, and the network connects them. */
   public boolean areConnected(Application one, Application other) {
     return one.isRunning()

@@ -71,7 +71,7 @@ public final class EntitiesDriver implements Driver {
 
   @Override
   public void install(Application node) {
-    if (!node.isClient()) {
+    if (context.hosts(node)) {
       var unused = node.kringle().entities().register(new Journals(context).definition());
     }
   }
@@ -168,7 +168,7 @@ public final class EntitiesDriver implements Driver {
 
   private static boolean hadNoEffect(KringleException failure) {
     return switch (failure.kind()) {
-      case OVERLOADED, UNAVAILABLE, REFUSED -> true;
+      case OVERLOADED, UNAVAILABLE, REFUSED, NO_SERVICE -> true;
       default -> false;
     };
   }

@@ -97,7 +97,7 @@ final class AdmissionDriver implements Driver {
 
   @Override
   public void install(Application node) {
-    if (!node.isClient()) {
+    if (context.hosts(node)) {
       Stream.concat(OFFERS.stream(), Stream.of(HUGE))
           .forEach(
               offer ->

@@ -48,7 +48,7 @@ final class IdempotencyChecker {
 
   /** A member owns keys from the moment at which it joins. */
   void install(Application node) {
-    if (!node.isClient()) {
+    if (context.hosts(node)) {
       var unused =
           service(node).deduplicated(WINDOW).handleAsync((request, call) -> handle(node, request));
     }

@@ -73,6 +73,7 @@ final class PlantedEntityBugsTest {
             all.clock(),
             receipts ? all.sessions() : List.of(),
             all.keyedReplies(),
+            all.archive(),
             all.outbox(),
             cursors ? all.cursors() : List.of(),
             all.timers(),

@@ -1,0 +1,155 @@
+package io.kringle.calls.runtime;
+
+import io.kringle.CallContext;
+import io.kringle.calls.messages.ServiceResponse;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.admission.AdmissionController;
+import io.kringle.ring.Peer;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * Runs the application's service handlers on this node.
+ *
+ * <p>Invariant: every request passes the {@link AdmissionController}, and no handler starts after
+ * the caller is known to have given up.
+ */
+final class LocalHandlers {
+  static final Result<ServiceResponse> ABANDONED =
+      Result.failed(Failure.Kind.OVERLOADED, "the caller gave up before the handler started");
+
+  private final CallQueue calls;
+  private final AdmissionController admission;
+  private final HandlerResults results;
+
+  /**
+   * Requests that wait for admission by the current instance. They are released if it ends first.
+   */
+  private final Set<Answer> asking;
+
+  /** A service that is registered on this node. */
+  record Service(
+      ServiceDispatcher.Handler answering,
+      ServiceOptions options,
+      CallMessage.HostedOptions forOwners,
+      Executor where,
+      int threads,
+      Consumer<Throwable> logFailure) {}
+
+  LocalHandlers(NodeContext context, Set<Answer> asking) {
+    this.asking = asking;
+    calls = context.calls();
+    admission = context.admission();
+    results = new HandlerResults(context.meters(), context.payloadTypes());
+  }
+
+  /**
+   * Runs a request once it is admitted. It holds its resources until its handler ends.
+   *
+   * @param given receives the result once, in a step of the node
+   */
+  void admit(IncomingCall job, Service service, Consumer<Result<ServiceResponse>> given) {
+    asking.add(job.answer());
+    long within = Math.max(1, job.timeLeft().toMillis());
+    Thread loop = Thread.currentThread();
+    AtomicBoolean isEntering = new AtomicBoolean(true);
+    // An immediate decision, the common case, needs no further step.
+    Executor inStep =
+        task -> {
+          if (isEntering.get() && loop.equals(Thread.currentThread())) {
+            task.run();
+          } else {
+            calls.enter(job.stack(), task);
+          }
+        };
+    Runnable withdraw =
+        admission.enter(
+            new AdmissionController.Request(
+                job.request().service(),
+                service.options().needs(),
+                job.request().priority(),
+                within,
+                job.request().withinMillis() - within,
+                service.threads(),
+                job.request().once(),
+                permit -> {
+                  job.answer().whenReleased(permit::release);
+                  inStep.execute(() -> handle(job, service, permit, given));
+                },
+                refusal -> inStep.execute(() -> refuse(job, service, refusal, given))));
+    isEntering.set(false);
+    job.answer().whenCancelled(withdraw);
+  }
+
+  private static void refuse(
+      IncomingCall job,
+      Service service,
+      AdmissionController.Refusal refusal,
+      Consumer<Result<ServiceResponse>> given) {
+    Peer self = job.stack().ring().self();
+    List<Peer> others =
+        service.options().isAnywhere()
+            ? ServiceDispatcher.others(job.stack(), job.key())
+            : List.of();
+    if (!job.answer().isCancelled()) {
+      long retryMillis = Math.max(1, refusal.retryAfter().toMillis());
+      job.answer()
+          .refuseWith(
+              Failure.Kind.OVERLOADED,
+              new CallMessage.ServiceRefused(self, refusal.reason(), retryMillis, others));
+    }
+    given.accept(Result.failed(Failure.Kind.OVERLOADED, refusal.reason()));
+  }
+
+  private void handle(
+      IncomingCall job,
+      Service service,
+      AdmissionController.Permit permit,
+      Consumer<Result<ServiceResponse>> given) {
+    asking.remove(job.answer());
+    Consumer<Result<ServiceResponse>> done =
+        result -> {
+          job.answer().release();
+          calls.enter(job.stack(), () -> given.accept(result));
+        };
+    service.where().execute(() -> run(job, service, permit, done));
+  }
+
+  /** Calls the handler on this thread, and {@code done} once, on any thread. */
+  private void run(
+      IncomingCall job,
+      Service service,
+      AdmissionController.Permit permit,
+      Consumer<Result<ServiceResponse>> done) {
+    if (job.answer().isCancelled() || job.timeLeft().isZero()) {
+      done.accept(ABANDONED);
+      return;
+    }
+    byte[] request = job.request().payload().array();
+    HandlerResults.HandledCall call =
+        new HandlerResults.HandledCall(job.caller(), job.request(), service.logFailure());
+    Handlers.call(
+        () -> {
+          Handlers.stageOf(() -> service.answering().answer(request, () -> describe(job)))
+              .whenComplete((reply, failure) -> done.accept(results.of(call, reply, failure)));
+          permit.releaseThread();
+        },
+        error -> done.accept(results.failed(call, error)));
+  }
+
+  private static CallContext describe(IncomingCall job) {
+    CallMessage.ServiceRequest request = job.request();
+    return new CallContext(
+        request.key().isEmpty() ? job.key().toString() : request.key(),
+        request.id(),
+        job.caller().toString(),
+        job.timeLeft());
+  }
+}

@@ -1,0 +1,19 @@
+package io.kringle.entities.protocol;
+
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.entities.messages.Receiver;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Takes the messages of durable entities to task queues and topics. */
+@FunctionalInterface
+public interface Sinks {
+  /**
+   * Enqueues a task or publishes a message, unless its receiver remembers the key.
+   *
+   * @param done runs at most once, in a later step; it gets the failure, if any, which is {@code
+   *     UNAVAILABLE} if it may pass by itself
+   */
+  void send(Receiver to, String key, Bytes payload, Consumer<Optional<Failure>> done);
+}

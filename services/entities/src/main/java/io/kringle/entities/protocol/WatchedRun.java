@@ -1,0 +1,73 @@
+package io.kringle.entities.protocol;
+
+import io.kringle.UnfinishedException;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.Handlers;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Runs work that calls a durable entity's handler, on a handler thread of this node. If a command
+ * exceeds its {@link TimeLimit}, the thread may never return, so another one repeats the work.
+ *
+ * @param isWanted is asked before a repetition
+ * @param done runs at most once, in a step. It gets {@code UNAVAILABLE} if the work itself has
+ *     failed, for example for lack of memory
+ */
+record WatchedRun<T>(
+    HostContext host,
+    HostedType.Durable type,
+    String key,
+    Function<Evaluator, T> work,
+    BooleanSupplier isWanted,
+    Consumer<Result<T>> done) {
+  void start() {
+    start(List.of());
+  }
+
+  private void start(List<Bytes> overdue) {
+    CallWatch watch = type.watch();
+    TimeLimit limit =
+        new TimeLimit(
+            host.world(),
+            watch,
+            command -> {
+              if (isWanted.getAsBoolean()) {
+                start(Stream.concat(overdue.stream(), Stream.of(command)).toList());
+              }
+            });
+    Consumer<Result<T>> finish =
+        result ->
+            host.inStep()
+                .accept(
+                    () -> {
+                      if (limit.stop()) {
+                        done.accept(result);
+                      }
+                    });
+    limit.start();
+    type.execute(
+        () ->
+            Handlers.call(
+                () -> finish.accept(run(new WatchedHandler(type, key, watch, overdue))),
+                thrown -> finish.accept(failed(thrown))));
+  }
+
+  private Result<T> run(Evaluator handler) {
+    try {
+      return Result.ok(work.apply(handler));
+    } catch (UnfinishedException gone) {
+      return failed(gone);
+    }
+  }
+
+  private Result<T> failed(Throwable thrown) {
+    return Result.failed(Failure.Kind.UNAVAILABLE, ApiFailures.reason(thrown));
+  }
+}

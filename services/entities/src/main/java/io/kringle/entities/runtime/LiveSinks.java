@@ -1,0 +1,53 @@
+package io.kringle.entities.runtime;
+
+import io.kringle.Kringle;
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.TaskOptions;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.entities.messages.Receiver;
+import io.kringle.entities.protocol.Sinks;
+import io.kringle.node.spi.ApiFailures;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Implements {@link Sinks} with the node's Java API, since no feature depends on another. */
+record LiveSinks(Kringle node, Consumer<Runnable> inStep) implements Sinks {
+  @Override
+  public void send(Receiver to, String key, Bytes payload, Consumer<Optional<Failure>> done) {
+    Consumer<Optional<Failure>> later = failure -> inStep.accept(() -> done.accept(failure));
+    try {
+      var unused =
+          start(to, key, payload.array())
+              .onLoop()
+              .whenComplete(
+                  (sent, thrown) ->
+                      later.accept(Optional.ofNullable(thrown).map(LiveSinks::failure)));
+    } catch (IllegalArgumentException | IllegalStateException unusable) {
+      // The name is reserved, or the node lacks the feature.
+      later.accept(Optional.of(failure(unusable)));
+    }
+  }
+
+  private KringleFuture<?> start(Receiver to, String key, byte[] payload) {
+    return to instanceof Receiver.ToQueue queue
+        ? node.tasks()
+            .queue(queue.name(), byte[].class)
+            .enqueue(payload, TaskOptions.DEFAULT.unique(key))
+        : node.topics().publishOnce(((Receiver.ToTopic) to).name(), key, payload);
+  }
+
+  private static Failure failure(Throwable thrown) {
+    Throwable cause = ApiFailures.cause(thrown);
+    boolean mayPass =
+        cause instanceof KringleException known
+            && switch (known.kind()) {
+              case UNAVAILABLE, OVERLOADED, TIMEOUT, OUTCOME_UNKNOWN, CLOSED -> true;
+              default -> false;
+            };
+    return Failure.of(
+        mayPass ? Failure.Kind.UNAVAILABLE : Failure.Kind.REFUSED,
+        String.valueOf(cause.getMessage()));
+  }
+}

@@ -1,0 +1,90 @@
+package io.kringle.entities.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.EntityType;
+import io.kringle.KringleFuture;
+import io.kringle.ServiceException;
+import io.kringle.fixtures.GatewayFixture;
+import io.kringle.fixtures.StreamWorker;
+import io.kringle.testkit.Await;
+import io.kringle.testkit.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Tests programs that host durable entities over HTTP. */
+final class HostingHttpTest extends GatewayFixture {
+  private static StreamWorker host(String type) {
+    return new StreamWorker(node, "/v1/entity-types/" + type + "/commands");
+  }
+
+  private static KringleFuture<String> ask(String type, String command) {
+    return node.entities()
+        .of(EntityType.of(type, byte[].class, byte[].class))
+        .ref("ann")
+        .ask(command.getBytes(UTF_8))
+        .thenApply(reply -> new String(reply, UTF_8));
+  }
+
+  @Test
+  void commandOfAProgramThatDisconnectsGoesToAnother() throws IOException {
+    StreamWorker doomed = host("moved");
+    KringleFuture<String> call = ask("moved", "go");
+    doomed.next();
+    try (StreamWorker survivor = host("moved")) {
+      doomed.close();
+      JsonNode command = survivor.next();
+      assertThat(command.has("state")).isFalse();
+      assertThat(survivor.answer(command, "", "{\"reply\":{\"value\":\"done\"}}")).isEqualTo(204);
+      assertThat(call.await()).isEqualTo("done");
+    }
+  }
+
+  @Test
+  void invalidEffectIsRejectedAndFailsItsCommand() throws IOException {
+    try (StreamWorker worker = host("invalid")) {
+      for (String effect :
+          List.of(
+              "nonsense",
+              "{\"stat\":{\"value\":\"1\"}}",
+              "{\"state\":{}}",
+              "{\"state\":{\"value\":\"1\"},\"delete\":true}",
+              "{\"tasks\":[{\"queue\":\"mail\"}]}",
+              "{\"timers\":[{\"name\":\"\"}]}")) {
+        KringleFuture<String> call = ask("invalid", "go");
+        assertThat(worker.answer(worker.next(), "", effect)).as(effect).isEqualTo(400);
+        assertThatThrownBy(call::await).hasMessageContaining("its result was rejected");
+      }
+      KringleFuture<String> call = ask("invalid", "go");
+      worker.answer(worker.next(), "?error=sold-out", "");
+      assertThatThrownBy(call::await).isInstanceOf(ServiceException.class);
+    }
+  }
+
+  @Test
+  void documentedPythonProgramHostsACounter() throws IOException {
+    Matcher code =
+        Pattern.compile("(?s)```python\n(.*?)```")
+            .matcher(Files.readString(Checkout.root().resolve("docs/hosts.md")));
+    assertThat(code.find()).isTrue();
+    assertThat(code.group(1).lines()).hasSizeLessThanOrEqualTo(50);
+    ProcessBuilder python = new ProcessBuilder("python3", "-c", code.group(1));
+    python.environment().put("KRINGLE_NODE", node.httpEndpoint().orElseThrow());
+    Process program = python.redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    try {
+      Await.await().until(() -> get("/v1/ring/hosts").body().contains("counter"));
+      assertThat(ask("counter", "2").await()).isEqualTo("2");
+      assertThatThrownBy(ask("counter", "two")::await).hasMessageContaining("invalid literal");
+      assertThat(ask("counter", "3").await()).isEqualTo("5");
+    } finally {
+      program.destroyForcibly();
+    }
+  }
+}
