@@ -10,7 +10,7 @@ import java.time.Duration;
  * each other. A call fails with
  *
  * <ul>
- *   <li>{@code NO_SERVICE} if the member that owns the key has not registered the type;
+ *   <li>{@code NO_SERVICE} if no member or client has hosted the type for three seconds;
  *   <li>a {@link ServiceException} with the same code and body if the entity threw one;
  *   <li>{@code REFUSED} if the entity threw another exception or exceeded {@link
  *       EntityType#MAX_HANDLER_TIME}, or its state cannot be deserialized;

@@ -254,8 +254,8 @@ public interface KringleBuilder {
   /**
    * Adds a callback that registers handlers before the node joins its ring. A node owns keys as
    * soon as it has joined, so the first requests to a service that is registered after {@link
-   * #start} fail with {@code NO_SERVICE}. If no seed responds before the callback, the {@linkplain
-   * Kringle#id id} of a new member may still change until it has joined.
+   * #start} go to another host, or wait for this one. If no seed responds before the callback, the
+   * {@linkplain Kringle#id id} of a new member may still change until it has joined.
    *
    * <pre>{@code
    * Kringle.builder()

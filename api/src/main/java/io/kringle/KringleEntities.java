@@ -3,7 +3,7 @@ package io.kringle;
 import java.util.List;
 
 /**
- * Runs one actor for each key, on the member that owns the key. Thread-safe.
+ * Runs one actor for each key, kept by the member that owns the key. Thread-safe.
  *
  * <pre>{@code
  * EntityType<Long, Long> type = EntityType.of("counter", Long.class, Long.class);
@@ -21,13 +21,13 @@ public interface KringleEntities {
   <C, R> Entities<C, R> of(EntityType<C, R> type);
 
   /**
-   * Makes this member host the entities of a type whose keys it owns. Every member must do so,
-   * preferably in {@link KringleBuilder#beforeJoin}.
+   * Makes this member or client a host of a type. The owner of a key runs the entity itself if it
+   * is a host, and otherwise uses the host that rendezvous hashing chooses. A client needs the role
+   * {@code work} for the name; without it, its health reports {@link Finding#HOST_REFUSED}.
    *
-   * @return a registration that passivates this member's entities of the type when closed
+   * @return a registration that withdraws this host when closed
    * @throws IllegalArgumentException if the type is already registered on this node, or its initial
    *     state cannot be serialized
-   * @throws KringleException of kind {@code INVALID} on a client
    */
   Registration register(EntityDefinition<?, ?> definition);
 

@@ -41,14 +41,15 @@ public interface KringleService<Q, A> {
   Duration MAX_DEDUPLICATION_WINDOW = Duration.ofDays(30);
 
   /**
-   * Registers the handler of this service on this node.
+   * Registers the handler of this service on this node, which thereby hosts it for every member
+   * that has no handler of its own. A client needs the role {@code work} for the name; without it,
+   * its health reports {@link Finding#HOST_REFUSED}.
    *
    * @param handler may block, unless the service was obtained through {@link
    *     KringleServices#onLoop}. It reports an expected error by throwing {@link ServiceException}.
    *     If it throws anything else or returns null, the call fails with {@code REFUSED}
    * @return a registration that removes the service from this node when closed
    * @throws IllegalArgumentException if this node already has a service with this name
-   * @throws KringleException of kind {@code INVALID} if this node is a client, which owns no keys
    */
   default Registration handle(Function<Q, A> handler) {
     return handle((request, call) -> handler.apply(request));
@@ -66,7 +67,6 @@ public interface KringleService<Q, A> {
    * @param handler as for {@link #handle(Function)}. A failed stage counts like a thrown exception
    * @return a registration that removes the service from this node when closed
    * @throws IllegalArgumentException if this node already has a service with this name
-   * @throws KringleException of kind {@code INVALID} if this node is a client, which owns no keys
    */
   Registration handleAsync(BiFunction<Q, CallContext, CompletionStage<A>> handler);
 

@@ -3,8 +3,9 @@ package io.kringle;
 import java.time.Duration;
 
 /**
- * Request-response services. A request names a service and a key, and is handled on the node that
- * owns the key.
+ * Request-response services. A request names a service and a key, and goes to the node that owns
+ * the key. Unless that node has a handler, it passes the request to a member or client that has one
+ * (a host), chosen by rendezvous hashing of the key.
  *
  * <pre>{@code
  * KringleService<String, String> shout = node.services().service("shout", String.class, String.class);
@@ -17,7 +18,7 @@ import java.time.Duration;
  *
  * <ul>
  *   <li>{@code TIMEOUT}: no response arrived in time. The service may have handled the request.
- *   <li>{@code NO_SERVICE}: the owner has no service with this name.
+ *   <li>{@code NO_SERVICE}: no member or client has hosted the service for three seconds.
  *   <li>{@code SERVICE_ERROR}: the handler reported an expected error, a {@link ServiceException}.
  *   <li>{@code REFUSED}: the handler threw another exception, or its stage failed. The message
  *       names the exception's class and root cause. If the handler ran in this JVM, {@code
@@ -33,11 +34,11 @@ import java.time.Duration;
  * <p>No handler starts after the timeout of a call has passed. Cancelling the future of a call
  * withdraws its request, unless the handler has started.
  *
- * <p><b>Delivery guarantee.</b> A request is handled once unless the owner crashes, even if the
- * request is resent or another node becomes the owner in the meantime. If the owner crashes before
- * it responds, the next owner handles the request again, and the caller receives one response. If
- * an effect must not happen twice, the service has to detect duplicates, for example by an
- * identifier in the request or by a conditional write.
+ * <p><b>Delivery guarantee.</b> A request is handled once unless the owner crashes or loses the
+ * host, even if the request is resent or another node becomes the owner in the meantime. If the
+ * owner crashes before it responds, the next owner handles the request again, and the caller
+ * receives one response. If an effect must not happen twice, the service has to detect duplicates,
+ * for example by an identifier in the request or by a conditional write.
  */
 public interface KringleServices {
 

@@ -86,7 +86,7 @@ public final class CallCommands {
         "$$KRINGLE_KEY holds the request's routing key and $$KRINGLE_REQUEST the request id. The"
             + " command inherits the environment, except for $$KRINGLE_TOKEN and"
             + " $$KRINGLE_PROFILE.",
-        "A request goes to the node that owns its key, so run 'serve' at every node."
+        "One 'serve' at any node serves the whole ring."
       })
   static int serve(
       @Mixin ClientOptions node,

@@ -173,6 +173,11 @@ final class AdmissionDriver implements Driver {
 
   private void strike(Application node, FaultKind how) {
     checker.struck(node.kringle().id());
+    // A host loses its connections with the member through which they are tunnelled.
+    context.fleet().clients().stream()
+        .filter(client -> !node.isClient() && context.doClientsHost() && client.isUp())
+        .filter(client -> context.simulation().balancer().confines(client.self().endpoint()))
+        .forEach(client -> checker.struck(client.self().id().toString()));
     Duration time = random.between(MIN_DURATION, MAX_DURATION);
     switch (how) {
       case CRASH -> {
