@@ -34,8 +34,19 @@ public record EntityEffect<S, C, R>(
   /** The maximum delay of a timer. */
   public static final Duration MAX_DELAY = Duration.ofDays(3_650);
 
-  /** Copies the lists. */
+  /** The maximum number of messages, timers, tasks and publications together. */
+  public static final int MAX_ITEMS = 10_000;
+
+  /**
+   * Copies the lists.
+   *
+   * @throws IllegalArgumentException if they have more than {@link #MAX_ITEMS}
+   */
   public EntityEffect {
+    if (messages.size() + timers.size() + tasks.size() + publications.size() > MAX_ITEMS) {
+      throw new IllegalArgumentException(
+          "an effect has more than " + MAX_ITEMS + " messages, timers, tasks and publications");
+    }
     messages = List.copyOf(messages);
     timers = List.copyOf(timers);
     tasks = List.copyOf(tasks);

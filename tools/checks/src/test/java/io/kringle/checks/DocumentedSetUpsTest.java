@@ -72,7 +72,7 @@ final class DocumentedSetUpsTest {
     assertThat(remote)
         .map(text -> text.substring(0, text.indexOf(':')))
         .contains(
-            "README.md",
+            "docs/getting-started.md",
             "docs/security.md",
             "tools/dist/src/main/dist/deploy/kubernetes.yaml",
             "tools/dist/src/main/dist/deploy/examples/embedded.yaml");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class HandlerExceptionsTest {
   private static final Map<String, String> EXEMPT =
       Map.of(
-          "DurableActivation", "it describes a failure of the node",
+          "WatchedRun", "it describes a failure of the node",
           "HandlerFailureLog", "it writes the log",
           "LiveNode", "the setup of a node has no caller",
           "LiveSubscription", "a subscriber that throws passes an anycast on to the next",

@@ -101,7 +101,7 @@ public final class RequestJson {
   private static String describe(@Nullable Class<?> type) {
     return switch (type == null ? "" : type.getSimpleName()) {
       case "String" -> "a string";
-      case "boolean" -> "true or false";
+      case "Boolean", "boolean" -> "true or false";
       case "Long", "long" -> "an integer";
       case "List", "ArrayList" -> "an array";
       default -> "an object";

@@ -102,6 +102,9 @@ public final class WorkStreams {
     } catch (IllegalArgumentException conflict) {
       slot.release();
       throw new ProblemException(409, String.valueOf(conflict.getMessage()));
+    } catch (ProblemException refused) {
+      slot.release();
+      throw refused;
     }
     String id = UUID.randomUUID().toString();
     WorkStreams streams = of(request);

@@ -40,6 +40,8 @@ final class HostSession {
   private final Consumer<RemoteHost> onDeclined;
   private final Set<Pending> pending = new LinkedHashSet<>();
 
+  private boolean isEnded;
+
   private static final class Pending {
     final Consumer<String> lost;
 
@@ -69,6 +71,10 @@ final class HostSession {
       Consumer<String> lost) {
     Pending call = new Pending(lost);
     pending.add(call);
+    if (isEnded) {
+      // The host may still get the request, but nothing must wait for that.
+      node.world().after(Duration.ZERO, () -> end("it does not respond"));
+    }
     Bytes body = Bytes.of(node.codec().encode(request));
     node.routing()
         .ask(
@@ -116,10 +122,11 @@ final class HostSession {
   }
 
   private String describeLoss(String reason) {
-    return "host " + peer + " was lost: " + reason;
+    return "host " + peer.id().brief() + " was lost: " + reason;
   }
 
   void end(String reason) {
+    isEnded = true;
     List<Pending> abandoned = List.copyOf(pending);
     pending.clear();
     abandoned.forEach(call -> call.lost.accept(describeLoss(reason)));

@@ -20,6 +20,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.Responder;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,19 +72,25 @@ final class LocalHost {
     offers.values().forEach(this::register);
   }
 
+  /** At the limit, the names that are registered already keep their places. */
   private Map<Name, Offer> offers() {
-    Map<Name, Offer> offers = new LinkedHashMap<>();
+    List<Offer> all = new ArrayList<>();
     excess = 0;
     kinds.forEach(
         (kind, served) ->
-            served.offers().get().forEach((text, options) -> add(offers, kind, text, options)));
+            served.offers().get().forEach((text, options) -> add(all, kind, text, options)));
+    excess += Math.max(0, all.size() - HostMessage.MAX_NAMES);
+    Map<Name, Offer> offers = new LinkedHashMap<>();
+    all.stream()
+        .sorted(Comparator.comparing(offer -> !names.containsKey(offer.name())))
+        .limit(HostMessage.MAX_NAMES)
+        .forEach(offer -> offers.put(offer.name(), offer));
     return offers;
   }
 
-  private void add(Map<Name, Offer> offers, Kind kind, String text, Message options) {
-    if (Name.isHostable(text) && offers.size() < HostMessage.MAX_NAMES) {
-      Name name = new Name(kind, text);
-      offers.put(name, new Offer(name, Bytes.of(node.codec().encode(options))));
+  private void add(List<Offer> offers, Kind kind, String text, Message options) {
+    if (Name.isHostable(text)) {
+      offers.add(new Offer(new Name(kind, text), Bytes.of(node.codec().encode(options))));
     } else if (!text.startsWith(Names.INTERNAL)) {
       excess++;
     }

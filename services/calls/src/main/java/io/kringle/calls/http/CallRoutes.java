@@ -53,7 +53,7 @@ public final class CallRoutes implements RouteProvider {
                 flag("idempotent"),
                 text("needs"),
                 flag("anywhere"))
-            .statuses(200, 409)
+            .statuses(200, 409, 429)
             .events(WorkStreams.GAUGE, WorkStreams.events("request", WorkJson.Call.class))
             .to(ClientServices::open));
   }

@@ -4,7 +4,6 @@ import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.CallContext;
 import io.kringle.KringleService;
-import io.kringle.KringleServices;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
 import io.kringle.http.model.JsonBytes;
@@ -13,6 +12,7 @@ import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;
 import io.kringle.http.stream.QueuedEvent;
+import io.kringle.http.work.HostedNameShares;
 import io.kringle.http.work.WorkDispatcher;
 import io.kringle.http.work.WorkStreams;
 import java.time.Duration;
@@ -82,8 +82,7 @@ final class ClientServices {
     return WorkStreams.open(
         request,
         (join, concurrency) -> {
-          WorkDispatcher.Worker worker =
-              all.add(request.node().services().onLoop(), name, options, join);
+          WorkDispatcher.Worker worker = all.add(request, name, options, join);
           return new WorkStreams.Session(
               name,
               false,
@@ -94,7 +93,7 @@ final class ClientServices {
   }
 
   private synchronized WorkDispatcher.Worker add(
-      KringleServices services,
+      Request request,
       String name,
       Options options,
       Function<WorkDispatcher, WorkDispatcher.Worker> join) {
@@ -109,10 +108,12 @@ final class ClientServices {
     WorkDispatcher dispatcher = existing == null ? new WorkDispatcher() : existing.dispatcher();
     WorkDispatcher.Worker worker = join.apply(dispatcher);
     if (existing == null) {
+      KringleService<byte[], byte[]> service =
+          options.applyTo(request.node().services().onLoop().service(name));
       Registration registration =
-          options
-              .applyTo(services.service(name, byte[].class, byte[].class))
-              .handleAsync((body, call) -> submit(dispatcher, options, body, call));
+          HostedNameShares.register(
+              request,
+              () -> service.handleAsync((body, call) -> submit(dispatcher, options, body, call)));
       served.put(name, new Served(dispatcher, options, registration));
     }
     return worker;

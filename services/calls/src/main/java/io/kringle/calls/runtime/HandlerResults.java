@@ -34,7 +34,7 @@ final class HandlerResults {
 
   Result<ServiceResponse> of(
       HandledCall call, byte @Nullable [] reply, @Nullable Throwable thrown) {
-    if (thrown instanceof LiveService.MalformedRequestException) {
+    if (thrown instanceof MalformedRequestException) {
       return Result.failed(Failure.Kind.INVALID, "invalid request: " + thrown.getMessage());
     }
     if (thrown != null) {

@@ -50,13 +50,6 @@ record LiveService<Q, A>(
     return new LiveService<>(services, name, requests, answers, options.anywhere());
   }
 
-  /** Signals that a request does not match the handler's type. */
-  static final class MalformedRequestException extends RuntimeException {
-    MalformedRequestException(MalformedEntityException mismatch) {
-      super(mismatch.getMessage(), mismatch);
-    }
-  }
-
   @Override
   public Registration handle(BiFunction<Q, CallContext, A> handler) {
     return handleAsync(

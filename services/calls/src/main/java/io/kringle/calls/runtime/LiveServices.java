@@ -73,8 +73,7 @@ record LiveServices(
         ServiceOptions.DEFAULT);
   }
 
-  Registration register(
-      String service, ServiceOptions options, ServiceDispatcher.Handler answering) {
+  Registration register(String service, ServiceOptions options, LocalHandlers.Handler answering) {
     if (!dispatcher.add(service, answering, options, handlers)) {
       throw new IllegalArgumentException(
           "service '" + service + "' is already registered on this node");

@@ -7,13 +7,17 @@ import io.kringle.common.Result;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.AdmissionController;
+import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs the application's service handlers on this node.
@@ -25,6 +29,9 @@ final class LocalHandlers {
   static final Result<ServiceResponse> ABANDONED =
       Result.failed(Failure.Kind.OVERLOADED, "the caller gave up before the handler started");
 
+  /** The maximum number of substitutes that a rejection names. */
+  private static final int OTHERS = 3;
+
   private final CallQueue calls;
   private final AdmissionController admission;
   private final HandlerResults results;
@@ -34,9 +41,16 @@ final class LocalHandlers {
    */
   private final Set<Answer> asking;
 
+  /** The handler of one service, on serialized requests. */
+  @FunctionalInterface
+  interface Handler {
+    /** Handles a request; {@code call} creates its context on demand. */
+    CompletionStage<byte[]> answer(byte[] request, Supplier<CallContext> call);
+  }
+
   /** A service that is registered on this node. */
   record Service(
-      ServiceDispatcher.Handler answering,
+      Handler answering,
       ServiceOptions options,
       CallMessage.HostedOptions forOwners,
       Executor where,
@@ -94,10 +108,7 @@ final class LocalHandlers {
       AdmissionController.Refusal refusal,
       Consumer<Result<ServiceResponse>> given) {
     Peer self = job.stack().ring().self();
-    List<Peer> others =
-        service.options().isAnywhere()
-            ? ServiceDispatcher.others(job.stack(), job.key())
-            : List.of();
+    List<Peer> others = service.options().isAnywhere() ? others(job.stack(), job.key()) : List.of();
     if (!job.answer().isCancelled()) {
       long retryMillis = Math.max(1, refusal.retryAfter().toMillis());
       job.answer()
@@ -106,6 +117,14 @@ final class LocalHandlers {
               new CallMessage.ServiceRefused(self, refusal.reason(), retryMillis, others));
     }
     given.accept(Result.failed(Failure.Kind.OVERLOADED, refusal.reason()));
+  }
+
+  /** Returns the members that would own a key without this node, in order. */
+  static List<Peer> others(ProtocolStack stack, Id key) {
+    return stack.ring().leafSet().closest(key, OTHERS + 1).stream()
+        .filter(node -> !node.equals(stack.ring().self()))
+        .limit(OTHERS)
+        .toList();
   }
 
   private void handle(

@@ -1,6 +1,5 @@
 package io.kringle.calls.runtime;
 
-import io.kringle.CallContext;
 import io.kringle.CallOptions;
 import io.kringle.HostedName;
 import io.kringle.Names;
@@ -8,6 +7,7 @@ import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.calls.protocol.IdempotencyStore;
 import io.kringle.calls.runtime.CallMessage.HostedOptions;
 import io.kringle.calls.runtime.CallMessage.ServiceRequest;
+import io.kringle.calls.runtime.LocalHandlers.Handler;
 import io.kringle.calls.runtime.LocalHandlers.Service;
 import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
@@ -37,7 +37,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +47,6 @@ import org.jspecify.annotations.Nullable;
  * of which no service can take all.
  */
 final class ServiceDispatcher {
-  /** The maximum number of substitutes that a rejection names. */
-  private static final int OTHERS = 3;
 
   private static final Duration MAX_CALL = CallOptions.MAX_TIMEOUT;
 
@@ -71,13 +68,6 @@ final class ServiceDispatcher {
 
   /** The boot id of the current instance, drawn on first use. */
   private long bootId = BootIds.UNKNOWN;
-
-  /** The handler of one service, on serialized requests. */
-  @FunctionalInterface
-  interface Handler {
-    /** Handles a request; {@code call} creates its context on demand. */
-    CompletionStage<byte[]> answer(byte[] request, Supplier<CallContext> call);
-  }
 
   private record CallId(Id sender, long number) {}
 
@@ -236,15 +226,8 @@ final class ServiceDispatcher {
   }
 
   private CallMessage.ServiceStopping stopping(ProtocolStack stack, Id key) {
-    return new CallMessage.ServiceStopping(stack.ring().self(), bootId, others(stack, key));
-  }
-
-  /** Returns the members that would own a key without this node, in order. */
-  static List<Peer> others(ProtocolStack stack, Id key) {
-    return stack.ring().leafSet().closest(key, OTHERS + 1).stream()
-        .filter(node -> !node.equals(stack.ring().self()))
-        .limit(OTHERS)
-        .toList();
+    return new CallMessage.ServiceStopping(
+        stack.ring().self(), bootId, LocalHandlers.others(stack, key));
   }
 
   private boolean isAddressee(ProtocolStack stack, ServiceRequest request) {

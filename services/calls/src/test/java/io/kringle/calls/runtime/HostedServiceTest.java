@@ -282,6 +282,19 @@ final class HostedServiceTest {
   }
 
   @Test
+  void namesBeyondTheLimitDisplaceNoEarlierOne() {
+    int client = addHost();
+    ring.run(Duration.ofSeconds(1));
+    IntStream.range(0, 512)
+        .forEach(i -> ring.node(client).services().service("a" + i).handle(request -> request));
+
+    assertThat(placement(0)).containsOnly(client);
+    assertThat(get(ring.node(client).health()).actions())
+        .anyMatch(
+            line -> line.contains("offers 1 of its names") && line.endsWith("[host-refused]"));
+  }
+
+  @Test
   void hostsAreListedUntilTheyGo() {
     int client = addHost();
     Registration onMember = host(1, 1, plain -> plain);

@@ -5,13 +5,13 @@ import static io.kringle.http.route.ProblemException.validated;
 import io.kringle.DurableEntity;
 import io.kringle.EntityEffect;
 import io.kringle.EntityType;
-import io.kringle.KringleEntities;
 import io.kringle.Registration;
 import io.kringle.UnfinishedException;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;
 import io.kringle.http.stream.QueuedEvent;
+import io.kringle.http.work.HostedNameShares;
 import io.kringle.http.work.WorkDispatcher;
 import io.kringle.http.work.WorkStreams;
 import java.time.Duration;
@@ -31,6 +31,11 @@ final class ClientEntities {
   /** Only a backstop: the handler's time limit ends a command first. */
   private static final Duration TIMEOUT = EntityType.MAX_HANDLER_TIME.multipliedBy(2);
 
+  /**
+   * A command that finds no free client returns to its sender, who repeats it unless it has left.
+   */
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(1);
+
   /** By type. Guarded by this. */
   private final Map<String, Hosted> hosted = new HashMap<>();
 
@@ -46,7 +51,7 @@ final class ClientEntities {
     return WorkStreams.open(
         request,
         (join, concurrency) -> {
-          WorkDispatcher.Worker worker = all.add(request.node().entities(), type, join);
+          WorkDispatcher.Worker worker = all.add(request, type, join);
           return new WorkStreams.Session(
               name,
               false,
@@ -58,7 +63,7 @@ final class ClientEntities {
   }
 
   private synchronized WorkDispatcher.Worker add(
-      KringleEntities entities,
+      Request request,
       EntityType<byte[], byte[]> type,
       Function<WorkDispatcher, WorkDispatcher.Worker> join) {
     Hosted existing = hosted.get(type.name());
@@ -73,7 +78,12 @@ final class ClientEntities {
             byte[].class,
             new byte[0],
             (state, command, none) -> handle(dispatcher, state, command, none));
-    hosted.put(type.name(), new Hosted(dispatcher, entities.register(definition)));
+    hosted.put(
+        type.name(),
+        new Hosted(
+            dispatcher,
+            HostedNameShares.register(
+                request, () -> request.node().entities().register(definition))));
     return worker;
   }
 
@@ -99,7 +109,7 @@ final class ClientEntities {
                 JsonBytes.of(command));
     WorkDispatcher.Result result =
         dispatcher.submit(
-            number -> QueuedEvent.lazy(number, "command", json, command), TIMEOUT, TIMEOUT);
+            number -> QueuedEvent.lazy(number, "command", json, command), START_TIMEOUT, TIMEOUT);
     try {
       return JsonEffects.read(result.get(), none);
     } catch (ExecutionException failed) {

@@ -91,7 +91,7 @@ public final class EntityRoutes implements RouteProvider {
                 WORK,
                 "[hosts](#hosting-entities) a type of durable entity")
             .parameters(integer("concurrency"), flag("confirm"))
-            .statuses(200, 409)
+            .statuses(200, 409, 429)
             .events(
                 WorkStreams.GAUGE, WorkStreams.events("command", EntityJson.EntityCommand.class))
             .to(ClientEntities::open),

@@ -75,6 +75,11 @@ final class JsonEffects {
   }
 
   private static EntityEffect.Timer<byte[]> timer(EntityJson.EntityTimer timer) {
+    if (timer.delayMillis().filter(millis -> millis >= 0).isPresent()
+        != timer.command().isPresent()) {
+      throw new IllegalArgumentException(
+          "a timer needs both 'command' and a 'delayMillis' of at least 0, or neither");
+    }
     return new EntityEffect.Timer<>(
         timer.name(),
         Duration.ofMillis(timer.delayMillis().orElse(0L)),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.CallOptions;
 import io.kringle.EntityType;
 import io.kringle.KringleFuture;
 import io.kringle.ServiceException;
@@ -48,6 +49,22 @@ final class HostingHttpTest extends GatewayFixture {
   }
 
   @Test
+  void commandThatFindsNoFreeProgramIsDroppedWithItsCaller() throws IOException {
+    try (StreamWorker worker = host("busy")) {
+      KringleFuture<String> first = ask("busy", "first");
+      JsonNode running = worker.next();
+      var other = node.entities().of(EntityType.of("busy", byte[].class, byte[].class)).ref("bob");
+      assertThatThrownBy(other.ask(new byte[1], CallOptions.timeout("3500ms"))::await)
+          .hasMessageContaining("stayed busy");
+      worker.answer(running, "", "{\"reply\":{\"value\":\"done\"}}");
+      first.await();
+
+      ask("busy", "next");
+      assertThat(worker.next().path("key").asText()).isEqualTo("ann");
+    }
+  }
+
+  @Test
   void invalidEffectIsRejectedAndFailsItsCommand() throws IOException {
     try (StreamWorker worker = host("invalid")) {
       for (String effect :
@@ -57,6 +74,8 @@ final class HostingHttpTest extends GatewayFixture {
               "{\"state\":{}}",
               "{\"state\":{\"value\":\"1\"},\"delete\":true}",
               "{\"tasks\":[{\"queue\":\"mail\"}]}",
+              "{\"timers\":[{\"name\":\"t\",\"delayMillis\":1}]}",
+              "{\"timers\":[{\"name\":\"t\",\"command\":{\"value\":\"1\"}}]}",
               "{\"timers\":[{\"name\":\"\"}]}")) {
         KringleFuture<String> call = ask("invalid", "go");
         assertThat(worker.answer(worker.next(), "", effect)).as(effect).isEqualTo(400);
