@@ -53,7 +53,7 @@ final class AwkwardValuesTest {
           // They are, or are called by, the codec.
           "(Jackson|Kringle)Codec.encode|ServiceException.received",
           // They only hold a value.
-          "(DurableEntity|EntityEffect|EntityType|Message|Timer).new|Update.map",
+          "(DurableEntity|EntityEffect|EntityType|Message|Output|Timer).new|Update.map",
           "(Entry|KeyResult|MapPage|UpdateResult).new",
           // They only receive values.
           "KringleMap.(forEach|watch|watchPrefix)|Handler.handle",

@@ -45,6 +45,8 @@ enum TypedPath {
   ENTITY_ERROR,
   ENTITY_MESSAGE("EntityEffect.send"),
   ENTITY_TIMER("EntityEffect.startTimer"),
+  ENTITY_TASK("EntityEffect.enqueue"),
+  ENTITY_PUBLICATION("EntityEffect.publish"),
   TASK("KringleTasks.queue", "KringleQueue.enqueue"),
   TASK_BATCH("KringleQueue.enqueueAll", "TaskRequest.new"),
   TASK_SCHEDULE("KringleSchedules.put"),
@@ -133,6 +135,9 @@ enum TypedPath {
         case ENTITY_ERROR -> entityError();
         case ENTITY_MESSAGE -> message();
         case ENTITY_TIMER -> timer();
+        case ENTITY_TASK -> task();
+        case ENTITY_PUBLICATION ->
+            topic().subscribe(received::complete).thenCompose(s -> publication());
         case TASK -> queue().enqueue(value);
         case TASK_BATCH ->
             queue().enqueueAll(List.of(new TaskRequest<>(value, TaskOptions.DEFAULT))).get(0);
@@ -212,6 +217,17 @@ enum TypedPath {
     private CompletionStage<?> message() {
       receiver();
       return entity(triggered(), String.class, "", (s, c, e) -> e.send(receivers(), KEY, value))
+          .tell("", PATIENT);
+    }
+
+    private CompletionStage<?> task() {
+      queue();
+      return entity(triggered(), String.class, "", (s, c, e) -> e.enqueue(name, type, value))
+          .tell("", PATIENT);
+    }
+
+    private CompletionStage<?> publication() {
+      return entity(triggered(), String.class, "", (s, c, e) -> e.publish(name, type, value))
           .tell("", PATIENT);
     }
 

@@ -76,6 +76,7 @@ class RoutePermissionsTest {
       DELETE /v1/entities/{type}/{key...} -
       DELETE /v1/entity-timers/{type}/{key...} -
       DELETE /v1/entity-messages/{type}/{key...} -
+      GET /v1/entity-types/{type}/commands work
       POST /v1/entity-types/{type}/purge -
       GET /v1/queues monitor
       GET /v1/queues/{queue} read
@@ -149,6 +150,7 @@ class RoutePermissionsTest {
       GET /v1/locate/{key...} read
       GET /v1/ring monitor
       GET /v1/ring/clients monitor
+      GET /v1/ring/hosts monitor
       GET /v1/ring/nodes monitor
       GET /v1/leave monitor
       POST /v1/leave -

@@ -172,20 +172,10 @@ class FeaturesOnAClientTest {
   }
 
   @Test
-  void servicesAreCalledButNotServed() {
-    members.forEach(member -> service(member).handle(text -> text + "!"));
-
+  void servicesAreCalledAndServed() {
+    service(client).handle(text -> text + "!");
     assertThat(service(client).call("key", "hey", CallOptions.timeout(TTL)).await(LIMIT))
         .isEqualTo("hey!");
-    assertThatExceptionOfType(KringleException.class)
-        .isThrownBy(() -> service(client).handle(text -> text))
-        .withMessageContaining("register the service on the members");
-    assertThatExceptionOfType(KringleException.class)
-        .isThrownBy(
-            ring.client(ring.token(Role.ADMIN))
-                    .beforeJoin(node -> service(node).handle(text -> text))
-                ::startAndWait)
-        .withMessageContaining("register the service on the members");
   }
 
   private static KringleService<String, String> service(Kringle node) {

@@ -14,6 +14,7 @@ import io.kringle.codec.LivenessReply;
 import io.kringle.codec.RevocationsKnown;
 import io.kringle.codec.UnknownType;
 import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.node.hosts.HostMessage;
 import io.kringle.peers.messages.ChannelMessage;
 import io.kringle.peers.protocol.Introduction;
 import io.kringle.pubsub.messages.RingWideMessage;
@@ -46,6 +47,8 @@ class MessageRolesTest {
           CacheMessage.Capacity.class,
           ChannelMessage.class,
           Introduction.class,
+          HostMessage.Wanted.class,
+          HostMessage.RegistryMoved.class,
           DuplicateRefused.class,
           LivenessProbe.class,
           LivenessReply.class,

@@ -128,7 +128,7 @@ final class WorkRoutesTest {
     "true, retry-after=1s, require the",
     "false, failed&no-retry, tasks only",
     "true, failed&no-retry&retry-after=1s, not both",
-    "true, error=e, calls only",
+    "true, error=e, commands only",
     "false, error=e&failed, cannot be combined",
     "false, error=e&returned, cannot be combined"
   })

@@ -266,6 +266,7 @@ final class Operations {
     add("members.list", Scope.RING, at -> at.client().members().list(), MONITOR);
     add("members.page", Scope.RING, at -> at.client().members().page(Optional.empty(), 1), MONITOR);
     add("members.clients", Scope.RING, at -> at.client().members().clients(), MONITOR);
+    add("members.hosts", Scope.ANY, at -> at.client().members().hosts(), MONITOR);
     add("locate", Scope.ANY, at -> at.client().locate(at.name()), Role.values());
     add(
         "members.listen",

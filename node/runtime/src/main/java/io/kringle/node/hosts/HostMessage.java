@@ -15,13 +15,14 @@ import io.kringle.ring.Schema;
 import java.util.List;
 
 /** The messages between hosts, the registries of their names, and the members that use them. */
-sealed interface HostMessage extends Message {
+public sealed interface HostMessage extends Message {
   /** The maximum number of names that a node hosts for others. */
   int MAX_NAMES = 512;
 
   /** The maximum number of hosts or members in a response of a registry. */
   int MAX_LISTED = 2_048;
 
+  /** Registers the messages, with the numbers 440 to 469. */
   static void register(Schema schema) {
     schema
         .add(440, Name.class)

@@ -135,10 +135,14 @@ final class HostsLayer implements Hosts, RingListener {
   public void health(HealthReport report) {
     local.health(report);
     List<String> missed =
-        sessions.missed().stream()
+        missed().stream()
             .map(name -> "requests wait for " + name + ", which no process hosts; start one")
             .toList();
     report.actions(Finding.NO_HOST, missed, "kringle status");
+  }
+
+  private List<Name> missed() {
+    return sessions.missed().stream().filter(name -> !local.names().contains(name)).toList();
   }
 
   @Override
@@ -146,7 +150,7 @@ final class HostsLayer implements Hosts, RingListener {
     metrics
         .gauge("hosts.names", local.names().size())
         .gauge("hosts.connected", sessions.size())
-        .gauge("hosts.missing", sessions.missed().size());
+        .gauge("hosts.missing", missed().size());
   }
 
   @Override

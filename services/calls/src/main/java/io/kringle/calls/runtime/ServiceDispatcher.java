@@ -13,6 +13,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
+import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Hosts;
 import io.kringle.node.spi.NodeContext;
@@ -51,7 +52,7 @@ final class ServiceDispatcher {
   private static final Duration MAX_CALL = CallOptions.MAX_TIMEOUT;
 
   private final Map<String, Service> services = new ConcurrentHashMap<>();
-  private final NodeContext context;
+  private final CallQueue calls;
   private final FairShare share;
   private final LongSupplier nanos;
   private final LocalHandlers local;
@@ -66,6 +67,9 @@ final class ServiceDispatcher {
 
   private final InFlightRequests inFlight = new InFlightRequests();
 
+  /** Tells the current instance. A later one reads the services when it joins. */
+  private volatile Runnable offersChanged = () -> {};
+
   /** The boot id of the current instance, drawn on first use. */
   private long bootId = BootIds.UNKNOWN;
 
@@ -73,7 +77,7 @@ final class ServiceDispatcher {
 
   /** {@code numbers} is the source of the numbers of all calls that this node sends. */
   ServiceDispatcher(NodeContext context, CallsConfig limits, LongSupplier numbers) {
-    this.context = context;
+    calls = context.calls();
     long maxBytes = Math.min(limits.requestBytes(), HeapShares.SERVICE_REQUESTS.bytes());
     share = new FairShare(limits.requests(), maxBytes);
     nanos = context.loopClock()::nanos;
@@ -93,18 +97,14 @@ final class ServiceDispatcher {
             where.defaultConcurrency(),
             thrown -> where.failed(name, thrown));
     boolean isNew = services.putIfAbsent(service, added) == null;
-    offersChanged();
+    offersChanged.run();
     return isNew;
   }
 
   void remove(String service, Handler answering) {
     services.computeIfPresent(
         service, (name, entry) -> entry.answering() == answering ? null : entry);
-    offersChanged();
-  }
-
-  private void offersChanged() {
-    context.inStep(stack -> stack.layer(Hosts.class).offersChanged());
+    offersChanged.run();
   }
 
   private SortedMap<String, Message> offers() {
@@ -128,6 +128,7 @@ final class ServiceDispatcher {
     unanswered.clear();
     inFlight.forget();
     bootId = BootIds.UNKNOWN;
+    offersChanged = () -> calls.enter(stack, stack.layer(Hosts.class)::offersChanged);
     if (!stack.ring().self().isClient()) {
       stack
           .routing()

@@ -65,6 +65,9 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
   private final OutgoingRequests outgoing;
   private final Map<String, HostedType> types = new ConcurrentHashMap<>();
 
+  /** Tells the current instance. A later one reads the types when it joins. */
+  private volatile Runnable offersChanged = () -> {};
+
   /** The counts of the latest types. Used in steps of the node. */
   private final BoundedMap<String, Activations> activations = BoundedMap.lru(MAX_COUNTED_TYPES);
 
@@ -85,6 +88,7 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
   @Override
   public void attach(ProtocolStack stack) {
     Consumer<Runnable> inStep = task -> context.calls().enter(stack, task);
+    offersChanged = () -> inStep.accept(stack.layer(Hosts.class)::offersChanged);
     stack
         .layer(EntitiesLayer.class)
         .start(this, stack.layer(Hosts.class), new LiveSinks(context.node(), inStep), inStep);
@@ -118,14 +122,11 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
       throw new IllegalArgumentException(
           "entity type '" + name + "' is already registered on this node");
     }
-    context.inStep(stack -> stack.layer(Hosts.class).offersChanged());
+    offersChanged.run();
     return () -> {
       if (types.remove(name, added)) {
-        context.inStep(
-            stack -> {
-              stack.layer(Hosts.class).offersChanged();
-              stack.layer(EntitiesLayer.class).passivate(name);
-            });
+        offersChanged.run();
+        context.inStep(stack -> stack.layer(EntitiesLayer.class).passivate(name));
       }
     };
   }
