@@ -132,7 +132,6 @@ final class AuctionUpdateTest {
 
   private static void awaitHosts(Kringle client, String... names) {
     Await.await()
-        .atMost(Duration.ofMinutes(3))
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
             () ->
@@ -147,7 +146,6 @@ final class AuctionUpdateTest {
 
   private static void awaitHealth(Kringle client) {
     Await.await()
-        .atMost(Duration.ofMinutes(3))
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
             () -> {
