@@ -27,7 +27,7 @@ public class KringleException extends RuntimeException implements Cloneable {
     OUTCOME_UNKNOWN,
     /** The remote node or the application's handler rejected the request, or threw an exception. */
     REFUSED,
-    /** The node that owns the key has no service with this name. */
+    /** No process hosts the service or the type of entity with this name. */
     NO_SERVICE,
     /** A value, message or request exceeds the size limit. */
     TOO_LARGE,

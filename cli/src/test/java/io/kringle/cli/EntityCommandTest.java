@@ -72,7 +72,7 @@ class EntityCommandTest {
       run(node, Exit.USAGE, "entity ask sum a many");
       assertThat(run(node, Exit.DONE, "entity list")).containsPattern("\nsum +1 +1 +1 +0 +0");
       assertThat(run(node, Exit.DONE, "entity list --json"))
-          .startsWith("{\"types\":[{\"name\":\"sum\",\"members\":1,");
+          .startsWith("{\"types\":[{\"name\":\"sum\",\"hosts\":1,");
 
       assertThat(run(node, Exit.DONE, "entity tell sum b 0 --json"))
           .isEqualTo("{\"handled\":true}");
@@ -96,7 +96,7 @@ class EntityCommandTest {
 
       assertThat(run(node, Exit.DONE, "entity backlog sum a/1"))
           .containsPattern("\nlater .* 7\n")
-          .containsPattern("\n" + first + " +absent +k ");
+          .containsPattern("\n" + first + " +entity +absent +k ");
       assertThat(run(node, Exit.DONE, "entity backlog sum a/1 --json"))
           .contains("\"id\":\"" + first + "\"", "\"command\":{\"value\":\"7\"}");
       run(node, Exit.FAILED, "entity drop-message sum a/1 " + messages.get(1).id());

@@ -132,7 +132,9 @@ class ServeCommandTest {
                 "--node",
                 url()))
         .isEqualTo(Exit.NOT_FOUND);
-    assertThat(err.toString()).contains("has no service 'none'").doesNotContain("\tat ");
+    assertThat(err.toString())
+        .contains("no process hosts the service 'none'")
+        .doesNotContain("\tat ");
   }
 
   @Test

@@ -201,6 +201,12 @@ final class ConsoleBrowserTest extends ConsoleFixture {
     signIn(admin, "entities");
     assertShownAsText("tbody");
     assertThat(page.locator(".figures dd")).hasText(new String[] {"2", "2", "0"});
+
+    page.setViewportSize(375, 700);
+    page.navigate(address("hosts"));
+    assertShownAsText("main");
+    assertThat(page.locator("tbody")).containsText("member");
+    assertNothingIsCutOff();
   }
 
   @Test
@@ -282,6 +288,7 @@ final class ConsoleBrowserTest extends ConsoleFixture {
     String[] titles = {
       "Ring",
       "Clients",
+      "Hosts",
       "Keys",
       "Caches",
       "Topics",
