@@ -171,7 +171,9 @@ final class Outbox {
     if (!(result instanceof Result.Ok<Message> ok)) {
       return false;
     }
-    if (ok.value() instanceof Rejected rejected && rejected.isLasting()) {
+    // The type may be misspelled, and only this report names the entity that holds the message.
+    if (ok.value() instanceof Rejected rejected
+        && (rejected.isLasting() || rejected.kind() == Failure.Kind.NO_SERVICE)) {
       report(receiver, rejected.reason());
     }
     if (!(ok.value() instanceof Acknowledged response)) {
