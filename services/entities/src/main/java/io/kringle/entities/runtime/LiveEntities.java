@@ -126,7 +126,11 @@ final class LiveEntities implements KringleEntities, EntityListing, FeatureRunti
     return () -> {
       if (types.remove(name, added)) {
         offersChanged.run();
-        context.inStep(stack -> stack.layer(EntitiesLayer.class).passivate(name));
+        context.inStep(
+            stack -> {
+              activations.remove(name);
+              stack.layer(EntitiesLayer.class).passivate(name);
+            });
       }
     };
   }
