@@ -8,12 +8,15 @@ import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.CatalogShards;
 import io.kringle.blobs.runtime.MemoryEngine;
 import io.kringle.blobs.runtime.MemoryEngine.Disk;
+import io.kringle.node.NodeStack;
+import io.kringle.ring.Id;
 import io.kringle.sim.Figure;
 import io.kringle.sim.UsedShards;
 import io.kringle.sim.fleet.Acknowledged;
 import io.kringle.sim.fleet.Application;
 import io.kringle.sim.fleet.Driver;
 import io.kringle.sim.fleet.RingContext;
+import io.kringle.sim.fleet.SimulatedMachine;
 import io.kringle.sim.fleet.Volume;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -132,7 +135,7 @@ public final class BlobsDriver implements Driver {
   /** The copies on erased disks count, because they may have been erased during the put. */
   private void stored(String name, BlobInfo info, long beganNanos, boolean namesCopies) {
     long copies = disks.values().stream().filter(disk -> disk.hasDurable(id(name))).count();
-    int members = context.fleet().fewestMembersSince(beganNanos);
+    int members = Math.min(context.fleet().fewestMembersSince(beganNanos), fewestKnownMembers());
     // A put reports the copies of its publication, and a holder may leave before the name is set.
     long made = disks.values().stream().filter(disk -> disk.hadDurable(id(name))).count();
     int all = Math.min(COPIES, members);
@@ -143,6 +146,27 @@ public final class BlobsDriver implements Driver {
     }
     blobs.add(name);
     context.count(FIGURE);
+  }
+
+  /** A node cannot count a member that was absent when it joined, and is no replica of its arcs. */
+  private int fewestKnownMembers() {
+    List<SimulatedMachine> members = context.fleet().members();
+    return members.stream()
+        .filter(member -> member.isUp() && member.isActive())
+        .mapToInt(
+            member -> (int) members.stream().filter(other -> knows(member.stack(), other)).count())
+        .min()
+        .orElse(0);
+  }
+
+  private static boolean knows(NodeStack node, SimulatedMachine other) {
+    Id id = other.self().id();
+    return node.ring().self().id().equals(id)
+        || node.ring().leafSet().contains(id)
+        || node.ring().isFailed(id)
+        || node.records().arcs().stream()
+            .flatMap(arc -> arc.members().stream())
+            .anyMatch(voter -> voter.id().equals(id));
   }
 
   private long copies(Predicate<Disk> hasCopy) {
