@@ -38,6 +38,12 @@
       <artifactId>kringle-node</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- The sample brings the classes of all samples, but not their dependencies. -->
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-bucket4j</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
       <artifactId>kringle-samples-spring-boot</artifactId>
