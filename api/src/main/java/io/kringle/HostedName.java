@@ -17,7 +17,7 @@ public record HostedName(Kind kind, String name, int count, List<Host> hosts) {
     hosts = List.copyOf(hosts);
   }
 
-  /** What a name stands for. A service and a type of entity may have the same name. */
+  /** The kind of a name. A service and a type of entity may have the same name. */
   public enum Kind {
     /** A {@link KringleService}. */
     SERVICE,

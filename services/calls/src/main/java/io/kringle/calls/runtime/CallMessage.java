@@ -110,7 +110,7 @@ sealed interface CallMessage extends Message {
     }
   }
 
-  /** What the owner of a key must know about a service that another node hosts. */
+  /** The options of a hosted service that the owner of a key needs. */
   record HostedOptions(long keepMillis, boolean isIdempotent, boolean hasNeeds, boolean isAnywhere)
       implements CallMessage {
     public HostedOptions {

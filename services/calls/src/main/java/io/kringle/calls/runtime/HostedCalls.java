@@ -57,7 +57,7 @@ final class HostedCalls {
         : ServiceOptions.DEFAULT.forOwners();
   }
 
-  /** Has a call handled by the current host of its key. {@code done} runs once. */
+  /** Passes a call to the current host of its key. {@code done} runs once. */
   void pass(IncomingCall call, HostedOptions options, Consumer<Result<ServiceResponse>> done) {
     if (options.isAnywhere()) {
       budget.earn(call.request().service());

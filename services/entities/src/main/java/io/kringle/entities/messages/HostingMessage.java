@@ -22,7 +22,7 @@ public sealed interface HostingMessage extends Message {
     Ranges.atMost(name, EntityType.MAX_VALUE_BYTES, value.map(Bytes::size).orElse(0));
   }
 
-  /** How a host has registered a type. */
+  /** The options with which a host has registered a type. */
   record TypeOptions(boolean isDurable) implements HostingMessage {}
 
   /**

@@ -274,7 +274,7 @@ final class DurableActivation extends Activation {
     }
   }
 
-  /** Begins the batch anew after a pause, or returns false if that has happened too often. */
+  /** Retries the batch after a delay, or returns false after the maximum number of attempts. */
   private boolean retry() {
     boolean mayRetry = ++attempts <= MAX_ATTEMPTS;
     if (mayRetry) {

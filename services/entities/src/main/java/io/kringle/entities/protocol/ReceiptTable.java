@@ -45,7 +45,7 @@ final class ReceiptTable {
   private final Map<String, KeyedReply> keyed = new LinkedHashMap<>();
   private final List<Segment> archive = new ArrayList<>(0);
 
-  /** What the archive has for the idempotency keys of this batch. */
+  /** The archived outcomes for the idempotency keys of this batch. */
   private Map<String, Outcome> recalled = Collections.emptyMap();
 
   private long receiptBytes;
