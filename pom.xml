@@ -106,6 +106,8 @@
     <micrometer.version>1.17.2</micrometer.version>
     <micrometer-tracing.version>1.7.2</micrometer-tracing.version>
     <netty.version>4.1.141.Final</netty.version>
+    <!-- The one in Netty's BOM. -->
+    <netty-tcnative.version>2.0.85.Final</netty-tcnative.version>
     <picocli.version>4.7.7</picocli.version>
     <caffeine.version>3.2.2</caffeine.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -146,6 +148,9 @@
     <!-- The command line, tools and samples turn this on. Every other module is published, and listed in bom/pom.xml. -->
     <publish.skip>false</publish.skip>
     <maven.deploy.skip>${publish.skip}</maven.deploy.skip>
+
+    <!-- Leaves the simulator, and the fixtures of tests, uncompiled. For the kringle script. -->
+    <simulator.skip>false</simulator.skip>
 
     <!-- Static analysis takes minutes; the profile thorough adds it. Of sources, and of byte code. -->
     <lint.skip>true</lint.skip>
@@ -397,6 +402,13 @@
         <groupId>com.esotericsoftware</groupId>
         <artifactId>kryo</artifactId>
         <version>${kryo.version}</version>
+        <exclusions>
+          <!-- Only Kryo's buffers are used, and they need none of its libraries. -->
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>
@@ -478,6 +490,11 @@
         <version>${micrometer.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>1.7.0</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
@@ -793,6 +810,8 @@
           <proc>none</proc>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial${javac.lint.newer}</arg>
+            <!-- By default, each place that concatenates strings generates classes at its first use. -->
+            <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
       </plugin>

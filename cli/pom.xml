@@ -91,4 +91,47 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The kringle script builds the simulator only for the commands that need it. -->
+    <profile>
+      <id>without-simulator</id>
+      <activation>
+        <property>
+          <name>simulator.skip</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <excludes>
+                <exclude>io/kringle/cli/sim/**</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <configuration>
+              <excludeArtifactIds>kringle-workloads,kringle-explorer,kringle-testing</excludeArtifactIds>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <configuration>
+              <excludes>
+                <exclude>io/kringle/cli/sim/**</exclude>
+                <exclude>META-INF/services/io.kringle.cli.support.Subcommands</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -16,6 +16,10 @@
   <name>Kringle storage contract</name>
   <description>The tests that every storage engine must pass.</description>
 
+  <properties>
+    <maven.main.skip>${simulator.skip}</maven.main.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>

@@ -16,6 +16,10 @@
   <name>Kringle explorer</name>
   <description>The harness of kringle sim: seeded workloads, fault injection and large-ring measurements.</description>
 
+  <properties>
+    <maven.main.skip>${simulator.skip}</maven.main.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>

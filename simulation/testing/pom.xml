@@ -16,6 +16,10 @@
   <name>Kringle testing</name>
   <description>For the tests of applications: a ring of simulated nodes in virtual time.</description>
 
+  <properties>
+    <maven.main.skip>${simulator.skip}</maven.main.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>

@@ -16,6 +16,10 @@
   <name>Kringle workloads</name>
   <description>The simulated workloads of the features, and their checkers.</description>
 
+  <properties>
+    <maven.main.skip>${simulator.skip}</maven.main.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>

@@ -33,10 +33,11 @@ fail() {
   exit 1
 }
 
-# Class loading takes half of the startup time, so a training run archives the classes of a node and some commands (JEP
+# Class loading takes half of the startup time, so a training run archives the classes of a ring and some commands (JEP
 # 350). The JVM ignores an archive that does not match. An empty archive records that none can be created.
 archive() {
   local data
+  echo 'kringle: writing a class archive for faster starts, which takes some seconds the first time' >&2
   data=$(mktemp -d)
   "$java" "${options[@]}" -XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit="$classes.new" -cp "$class_path" io.kringle.cli.CdsTrainingRun "$data" \
     </dev/null &>/dev/null || rm -f "$classes.new"
@@ -92,6 +93,8 @@ launch() {
   if archive_intact; then
     # Keep JVM messages about the archive out of the output. JDK 25 logs errors even when it uses the archive.
     options+=(-XX:SharedArchiveFile="$classes" -Xlog:disable '-Xlog:all=error,cds*=off:stderr')
+    # Relocating the archive costs more than reading it, and makes all its pages private to the process.
+    options+=(-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
   fi
 
   # After running out of memory, the state of the process is unknown, so kill it. Exit code 137 is unambiguous, whereas
@@ -99,15 +102,22 @@ launch() {
   kill_on_oom=(-XX:+DisplayVMOutputToStderr '-XX:OnOutOfMemoryError=kill -9 %p')
   case ${1:-} in
     # A node runs for long and uses the optimizing compiler, which finishes in a third of the time if it inlines only
-    # small methods (docs/internals/performance.md#warm-up). Records are in RocksDB, off the heap.
-    node) options+=(-Xmx512m -XX:FreqInlineSize=60 "${kill_on_oom[@]}") ;;
+    # small methods. While it is busy, methods are not profiled, which would halve their speed
+    # (docs/internals/performance.md#warm-up). Records are in RocksDB, off the heap.
+    node)
+      options+=(-Xmx512m -XX:FreqInlineSize=60 -XX:Tier3DelayOn=0 -XX:Tier3DelayOff=0 "${kill_on_oom[@]}")
+      # Otherwise the loading of classes causes several full collections, the last ones under load.
+      options+=(-XX:MetaspaceSize=96m)
+      # By default, a heap starts with a 64th of the machine's memory, and a third of that is in use at once.
+      if [[ ! ${KRINGLE_JAVA_OPTS:-} =~ -Xms|-Xmn|-Xmx([0-9]{1,2}|1[01][0-9])[mM]|HeapSize ]]; then options+=(-Xms120m); fi
+      ;;
     # The demo ends before the optimizing compiler pays off.
     demo) options+=(-Xmx512m -XX:TieredStopAtLevel=1 "${kill_on_oom[@]}") ;;
     sim | load) options+=("${kill_on_oom[@]}") ;;
     # Hashing and encrypting gigabytes needs the intrinsics of the optimizing compiler.
-    blob | backup | restore) options+=(-Xmx256m -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0) ;;
-    # One-shot commands must start fast. Relocating the class archive costs more than reading it.
-    *) options+=(-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0) ;;
+    blob | backup | restore) options+=(-Xmx256m) ;;
+    # One-shot commands must start fast.
+    *) options+=(-Xmx256m -XX:TieredStopAtLevel=1) ;;
   esac
   # Netty and RocksDB use native code; Netty and Scala use sun.misc.Unsafe. Newer JDKs require an opt-in.
   if ((release >= 22)); then options+=(--enable-native-access=ALL-UNNAMED); fi

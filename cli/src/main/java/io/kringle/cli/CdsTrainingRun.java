@@ -1,36 +1,53 @@
 package io.kringle.cli;
 
 import io.kringle.Kringle;
-import io.kringle.node.config.NodeSettings;
-import io.kringle.node.process.NodeBuilder;
-import java.util.Map;
-import java.util.Optional;
+import io.kringle.testkit.FreeAddresses;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * Starts a node and runs a few commands, so that the JVM can archive the loaded classes for a
- * faster start (class data sharing, JEP 350). {@code ./kringle} runs this once after a build.
+ * Runs a ring as {@code kringle init} sets it up, with a client and a few commands, so that the JVM
+ * can archive the loaded classes for a faster start (class data sharing, JEP 350). The launcher
+ * runs this once after a build.
  */
 final class CdsTrainingRun {
   private CdsTrainingRun() {}
 
-  /** Runs the training. The only argument is the data directory of the node. */
+  /** Runs the training. The only argument is an empty directory. */
   public static void main(String... arguments) {
     CommandLogging.choose(false);
     StandardOutput.install();
-    Map<String, Object> settings =
-        Map.of("listen", "127.0.0.1:0", "http", "127.0.0.1:0", "data", arguments[0]);
-    NodeSettings.Sources sources =
-        new NodeSettings.Sources(
-            "the training run", settings, Map.of(), Optional.empty(), Map.of());
-    try (Kringle node =
-        NodeBuilder.start(NodeSettings.read(sources).config(), Optional.empty())
-            .toCompletableFuture()
-            .join()) {
-      String address = node.httpEndpoint().orElseThrow().toString();
-      Main.run("put", "--node", address, "key", "value");
-      Main.run("get", "--node", address, "key");
-      Main.run("ring", "--node", address);
-      Main.run("publish", "--node", address, "topic", "message");
-    }
+    Path ring = Path.of(arguments[0], "ring");
+    List<String> ports =
+        FreeAddresses.of(4).stream().map(address -> address.split(":", 2)[1]).toList();
+    Main.run(
+        "init",
+        "--local",
+        "--nodes=a,b",
+        "--port=" + ports.get(0) + "," + ports.get(1),
+        "--http-port=" + ports.get(2) + "," + ports.get(3),
+        ring.toString());
+    Main.run("node", "--config", ring.resolve("a/kringle.conf").toString(), "--print-config");
+    CompletableFuture.allOf(start(ring.resolve("a")), start(ring.resolve("b"))).join();
+    Kringle client = start(ring.resolve("client")).join();
+    client.store().put("key", "value").await();
+    client.store().get("key").await();
+    String profile = "--profile=" + ring.resolve("admin.profile");
+    Main.run("put", profile, "key", "value");
+    Main.run("get", profile, "key");
+    Main.run("status", profile);
+    Main.run("publish", profile, "topic", "message");
+    // The nodes have no data to keep, and a graceful stop would take seconds.
+    System.exit(0);
+  }
+
+  /** The timeout ends the training if another process has taken one of the ports. */
+  private static CompletableFuture<Kringle> start(Path directory) {
+    return Kringle.builder()
+        .config(directory.resolve("kringle.conf"))
+        .set("start-timeout", "1m")
+        .start()
+        .toCompletableFuture();
   }
 }

@@ -24,7 +24,6 @@ import io.kringle.cli.security.InitCommand;
 import io.kringle.cli.security.NodeKeyCommand;
 import io.kringle.cli.security.RingKeyCommand;
 import io.kringle.cli.security.TokenCommand;
-import io.kringle.cli.sim.SimCommand;
 import io.kringle.cli.store.LoadCommand;
 import io.kringle.cli.store.ScanCommand;
 import io.kringle.cli.store.StoreCommands;

@@ -1,6 +1,5 @@
 package io.kringle.cli;
 
-import io.kringle.cli.sim.SimCommand;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
@@ -110,7 +109,7 @@ public final class Main {
     CommandLine kringle = new CommandLine(new Main());
     commands.forEach(kringle::addSubcommand);
     if (commands.contains(SimCommand.class)) {
-      SimCommand.addWorkloads(Objects.requireNonNull(kringle.getSubcommands().get("sim")));
+      SimCommand.addSimulations(Objects.requireNonNull(kringle.getSubcommands().get("sim")));
     }
     addHelpOptions(kringle);
     HelpLayout.applyTo(kringle);

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 
 /** Creates checkouts that look freshly built to the script, and run the classes of this JVM. */
 final class ScriptHomes {
+  static final String SIMULATOR_JAR = "cli/target/lib/kringle-workloads-test.jar";
   private static final String JAR = "cli/target/kringle-cli-test.jar";
 
   private final Manifest manifest = new Manifest();
@@ -75,6 +76,9 @@ final class ScriptHomes {
       Files.createFile(home.resolve(module).resolve("pom.xml"));
     }
     Files.createFile(home.resolve("pom.xml"));
+    try (OutputStream file = Files.newOutputStream(home.resolve(SIMULATOR_JAR))) {
+      new JarOutputStream(file, new Manifest()).close();
+    }
     Path launcher = Path.of("cli/src/main/bash/launcher.sh");
     Files.createDirectories(home.resolve(launcher).getParent());
     Files.copy(Checkout.root().resolve(launcher), home.resolve(launcher));

@@ -432,4 +432,15 @@ echo "$@"
             "> KRINGLE_RUN_id=1",
             "> KRINGLE_TASK=id");
   }
+
+  @Test
+  void theSimulatorIsBuiltOnlyForTheCommandsThatNeedIt() throws IOException, InterruptedException {
+    Path home = directory.resolve("lean");
+    Path lean = homes.create(home);
+    Files.delete(home.resolve(ScriptHomes.SIMULATOR_JAR));
+    maven(home, List.of("echo \"$*\"; exit 1"));
+    String command = "PATH=$PWD/lean/bin:$PATH " + lean;
+    assertThat(bash(command + " sim --help").err()).contains("-Dsimulator.skip=false");
+    assertThat(bash(command + " get k").err()).contains("-Dsimulator.skip=true");
+  }
 }

@@ -78,4 +78,9 @@ public class ForwardingWorld implements World {
   public void contain(String where, RuntimeException fault) {
     world.contain(where, fault);
   }
+
+  @Override
+  public Duration compilationTime() {
+    return world.compilationTime();
+  }
 }

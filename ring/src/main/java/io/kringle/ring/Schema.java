@@ -2,12 +2,16 @@ package io.kringle.ring;
 
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -26,6 +30,7 @@ public final class Schema {
   private final Set<Class<? extends Record>> carried = new LinkedHashSet<>();
   private final Map<Class<?>, Function<Message, Requirement>> requirements = new HashMap<>();
   private final Map<Class<?>, BiFunction<Message, String, Message>> notices = new HashMap<>();
+  private final Map<String, Consumer<Schema>> deferred = new LinkedHashMap<>();
 
   /**
    * Registers a message, or a record that messages contain.
@@ -76,8 +81,10 @@ public final class Schema {
   }
 
   private Schema allow(Class<?> type, Function<Message, Requirement> requirement) {
-    if (!types.containsValue(type)) {
-      throw new IllegalArgumentException("register " + type.getName() + " before allowing it");
+    while (!types.containsValue(type)) {
+      if (!registerDeferred(type.getName())) {
+        throw new IllegalArgumentException("register " + type.getName() + " before allowing it");
+      }
     }
     requirements.merge(
         type,
@@ -94,6 +101,45 @@ public final class Schema {
    */
   public <M extends Message> Schema onDenial(Class<M> type, BiFunction<M, String, Message> notice) {
     notices.put(type, (message, reason) -> notice.apply(type.cast(message), reason));
+    return this;
+  }
+
+  /**
+   * Postpones registrations until a codec needs one of them, so that their classes are not loaded
+   * before. Such a schema belongs to one codec.
+   *
+   * @param packagePrefix the start of the names of most of these types
+   */
+  public Schema defer(String packagePrefix, Consumer<Schema> registrations) {
+    deferred.merge(packagePrefix, registrations, Consumer::andThen);
+    return this;
+  }
+
+  /** Whether no registrations are {@linkplain #defer deferred}. */
+  public boolean isComplete() {
+    return deferred.isEmpty();
+  }
+
+  /**
+   * Runs one group of deferred registrations: that for the given name of a class, or else the
+   * first. Returns false if none is left.
+   */
+  public boolean registerDeferred(String className) {
+    List<String> prefixes = List.copyOf(deferred.keySet());
+    if (prefixes.isEmpty()) {
+      return false;
+    }
+    String next =
+        prefixes.stream().filter(className::startsWith).findFirst().orElse(prefixes.get(0));
+    Objects.requireNonNull(deferred.remove(next)).accept(this);
+    return true;
+  }
+
+  /** Runs all deferred registrations. */
+  public Schema complete() {
+    while (!isComplete()) {
+      registerDeferred("");
+    }
     return this;
   }
 

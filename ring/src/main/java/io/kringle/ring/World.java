@@ -4,6 +4,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Scheduler;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.util.NoSuchElementException;
 import java.util.function.Consumer;
 
@@ -99,5 +100,10 @@ public interface World extends Scheduler {
   /** Returns the node's connections. */
   default Links links() {
     return Links.NONE;
+  }
+
+  /** Returns the time that the JVM has spent on compiling so far; zero in a simulation. */
+  default Duration compilationTime() {
+    return Duration.ZERO;
   }
 }

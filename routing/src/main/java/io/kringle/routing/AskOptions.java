@@ -7,8 +7,9 @@ import java.time.Duration;
  *
  * @param timeout the total time for all attempts; positive
  * @param tryTimeout the time until the request is resent with the same request id; positive
+ * @param isLongPoll whether the receiver may hold the request
  */
-public record AskOptions(Duration timeout, Duration tryTimeout) {
+public record AskOptions(Duration timeout, Duration tryTimeout, boolean isLongPoll) {
   /** Five seconds in total, with a retry each second. */
   public static final AskOptions DEFAULT =
       new AskOptions(Duration.ofSeconds(5), Duration.ofSeconds(1));
@@ -21,6 +22,16 @@ public record AskOptions(Duration timeout, Duration tryTimeout) {
               + " and "
               + tryTimeout);
     }
+  }
+
+  /** Creates the options of a request that is no long poll. */
+  public AskOptions(Duration timeout, Duration tryTimeout) {
+    this(timeout, tryTimeout, false);
+  }
+
+  /** Returns these options for a long poll. */
+  public AskOptions asLongPoll() {
+    return new AskOptions(timeout, tryTimeout, true);
   }
 
   /** Returns options with this total timeout, and a retry each second. */

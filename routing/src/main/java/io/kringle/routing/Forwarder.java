@@ -116,7 +116,9 @@ final class Forwarder implements RingListener {
   void received(Peer from, Hop hop) {
     RoutedMessage routed = RoutedMessage.brought(from, hop);
     if (hop.kind() == Kind.DIRECT) {
-      acknowledgements.oweUnlessAnswered(from, hop.sequence());
+      if (hop.sequence() != RoutedMessage.NO_HOP) {
+        acknowledgements.oweUnlessAnswered(from, hop.sequence());
+      }
       localDelivery.deliver(routed);
       return;
     }

@@ -27,6 +27,11 @@ public record GuardedRouting(World world, Routing routing) implements Routing {
   }
 
   @Override
+  public void tell(Peer peer, SentOnce message) {
+    routing.tell(peer, message);
+  }
+
+  @Override
   public OptionalLong roundTripNanos(Id peer) {
     return routing.roundTripNanos(peer);
   }

@@ -25,6 +25,9 @@ final class RoutedMessage {
   /** The node that sent the message here; this node for a local message. */
   final Peer from;
 
+  /** Whether the next hop must be acknowledged. Only a request to one peer can do without. */
+  boolean needsAck = true;
+
   /** The hop that brought the message here, or {@link #NO_HOP}. */
   final long sequence;
 

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes messages over a ring, with prefix routing tables, acknowledged hops and cached replies.
@@ -61,6 +62,11 @@ public final class Router implements Routing {
   private final MessageRelay relay;
   private final Trust trust;
   private final OwnerSearches searches;
+
+  /** The sender of the latest reply, and its time. */
+  private @Nullable Peer replier;
+
+  private long repliedAt;
 
   /**
    * Creates a router that trusts all nodes. It sends nothing until it is used or the ring is
@@ -134,13 +140,27 @@ public final class Router implements Routing {
 
   @Override
   public void route(Id key, Message message) {
+    oneWay(Kind.ROUTE, key, message).ifPresent(this::send);
+  }
+
+  @Override
+  public void tell(Peer peer, SentOnce message) {
+    oneWay(Kind.DIRECT, peer.id(), message)
+        .ifPresent(
+            routed -> {
+              routed.needsAck = false;
+              forwarder.begin(routed, peer);
+            });
+  }
+
+  private Optional<RoutedMessage> oneWay(Kind kind, Id key, Message message) {
     counters.routed++;
     Bytes body = Bytes.of(node.codec.encode(message));
     if (body.size() > config.maxBodyBytes()) {
       counters.lost++;
-      return;
+      return Optional.empty();
     }
-    send(RoutedMessage.begin(Kind.ROUTE, key, self, node.sequences.next(), body, message));
+    return Optional.of(RoutedMessage.begin(kind, key, self, node.sequences.next(), body, message));
   }
 
   @Override
@@ -150,7 +170,17 @@ public final class Router implements Routing {
 
   @Override
   public void ask(Peer peer, Message request, AskOptions options, Consumer<Result<Message>> done) {
-    begin(Kind.DIRECT, peer.id(), request, options, routed -> send(routed, peer), done);
+    Consumer<RoutedMessage> send =
+        routed -> {
+          routed.needsAck = !options.isLongPoll() || !hasJustReplied(peer);
+          send(routed, peer);
+        };
+    begin(Kind.DIRECT, peer.id(), request, options, send, done);
+  }
+
+  /** An acknowledgement would only prove again that the peer lives. */
+  private boolean hasJustReplied(Peer peer) {
+    return peer.equals(replier) && node.world.now() - repliedAt <= RouterConfig.ACK_DELAY.toNanos();
   }
 
   private void begin(
@@ -248,6 +278,8 @@ public final class Router implements Routing {
       maintenance.heardOf(hop.origin());
       forwarder.received(from, hop);
     } else if (message instanceof Reply reply) {
+      replier = from;
+      repliedAt = node.world.now();
       acknowledged(from, reply.acked());
       answered(from, reply.request(), Result.ok(reply.body()));
     } else if (message instanceof Acks acks) {
@@ -317,7 +349,7 @@ public final class Router implements Routing {
 
   private void acknowledged(Peer from, long sequence) {
     if (!unacknowledged.acknowledged(from, sequence) && !relay.hops.acknowledged(from, sequence)) {
-      node.trips.acknowledgedLate(from.id(), sequence, node.world.now());
+      node.trips.acknowledgedLate(from.id(), sequence);
       maintenance.acknowledged(from, sequence);
     }
   }

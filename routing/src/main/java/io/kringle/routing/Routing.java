@@ -18,6 +18,9 @@ public interface Routing {
   /** Sends a one-way message to the owner of {@code key}, at most once. */
   void route(Id key, Message message);
 
+  /** Sends a message to one peer, without an acknowledgement. Its handler must not reply. */
+  void tell(Peer peer, SentOnce message);
+
   /**
    * Sends a request to the owner of {@code key}, and retries until {@link AskOptions#timeout}. All
    * attempts share one request id, so an unchanged owner handles the request once.

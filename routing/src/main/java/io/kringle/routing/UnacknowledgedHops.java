@@ -47,7 +47,7 @@ final class UnacknowledgedHops {
 
   /** Sends a message to the next node; returns false if it could not be sent. */
   boolean send(RoutedMessage routed, Peer to) {
-    long sequence = node.sequences.next();
+    long sequence = routed.needsAck ? node.sequences.next() : RoutedMessage.NO_HOP;
     Hop hop =
         new Hop(
             sequence,
@@ -60,10 +60,12 @@ final class UnacknowledgedHops {
     if (!node.world.send(to, hop)) {
       return false;
     }
-    Sent sent = new Sent(sequence, to, routed, node.world.now());
-    hops.put(sequence, sent);
-    node.deadlines.set(sent, node.trips.hopTimeout(to.id()));
-    routed.awaited = to;
+    if (routed.needsAck) {
+      Sent sent = new Sent(sequence, to, routed, node.world.now());
+      hops.put(sequence, sent);
+      node.deadlines.set(sent, node.trips.hopTimeout(to.id()));
+      routed.awaited = to;
+    }
     return true;
   }
 

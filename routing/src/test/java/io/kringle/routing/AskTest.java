@@ -75,6 +75,25 @@ class AskTest {
   }
 
   @Test
+  void aLongPollNeedsNoAcknowledgementOnlyRightAfterAReplyOfItsPeer() {
+    List<Responder> waiting = new ArrayList<>();
+    owner.router.onDeliver(Word.class, (delivery, word, responder) -> waiting.add(responder));
+    AskOptions held = AskOptions.DEFAULT.asLongPoll();
+    Runnable poll = () -> asker.router.ask(owner.peer, new Word("again"), held, result -> {});
+    asker.router.ask(owner.peer, new Word("first"), held, result -> poll.run());
+    ring.run(Duration.ofMillis(300));
+    waiting.get(0).reply(new Word("nothing"));
+    ring.run(Duration.ofMillis(300));
+    assertThat(waiting).hasSize(2);
+    assertThat(ring.sent(Acks.class)).isEqualTo(1);
+    assertThat(asker.ring.suspects()).isEmpty();
+
+    poll.run();
+    ring.run(Duration.ofMillis(300));
+    assertThat(ring.sent(Acks.class)).isEqualTo(2);
+  }
+
+  @Test
   void acknowledgementsOfOneMomentTravelTogetherInBatches() {
     owner.echo();
     for (int i = 1; i <= Acknowledgements.BATCH + 50; i++) {

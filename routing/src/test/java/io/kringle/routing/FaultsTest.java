@@ -195,7 +195,7 @@ class FaultsTest {
     Runnable send =
         () -> {
           origin.router.route(slow.peer.id(), new Word("hello"));
-          ring.run(Duration.ofMinutes(2));
+          ring.run(Duration.ofSeconds(40));
         };
     ring.simulation.network().limit(1, message -> message instanceof Acks ? 3 : 0);
     send.run();
@@ -210,6 +210,23 @@ class FaultsTest {
     for (int i = 0; i < 4; i++) {
       send.run();
     }
+    ring.simulation.network().cut(slow.peer.id(), origin.peer.id());
+    origin.router.route(slow.peer.id(), new Word("anyone?"));
+    ring.run(Duration.ofMillis(1_100));
+
+    assertThat(origin.router.stats().rerouted()).isGreaterThan(rerouted);
+  }
+
+  @Test
+  void aRaisedTimeoutExpiresWithoutFurtherHops() {
+    TestRing ring = TestRing.of(2);
+    Node origin = ring.nodes.get(0);
+    Node slow = ring.nodes.get(1).echo();
+    ring.simulation.network().limit(1, message -> message instanceof Acks ? 3 : 0);
+    origin.router.route(slow.peer.id(), new Word("hello"));
+    ring.run(Duration.ofMinutes(2));
+    long rerouted = origin.router.stats().rerouted();
+
     ring.simulation.network().cut(slow.peer.id(), origin.peer.id());
     origin.router.route(slow.peer.id(), new Word("anyone?"));
     ring.run(Duration.ofMillis(1_100));

@@ -51,7 +51,8 @@ class NextHopTest {
   private record Node(FixedRing ring, RoutingTable table, NextHop nextHop) {
     static Node at(int index, List<Peer> peers) {
       FixedRing ring = FixedRing.at(index, peers, TestRing.LEAVES, id -> false);
-      RoutingTable table = new RoutingTable(ring.self().id(), new RoundTrips(Duration.ZERO));
+      RoutingTable table =
+          new RoutingTable(ring.self().id(), new RoundTrips(() -> 0, Duration.ZERO));
       return new Node(ring, table, new NextHop(ring, table, Links.NONE));
     }
   }
@@ -133,7 +134,7 @@ class NextHopTest {
   void anAvoidedPeerIsNotChosenAndAFailedOneIsForgotten() {
     List<Peer> peers = TestRing.peers(TestRing.ids(3, 200));
     FixedRing ring = FixedRing.at(0, peers, TestRing.LEAVES, id -> true);
-    RoutingTable table = new RoutingTable(ring.self().id(), new RoundTrips(Duration.ZERO));
+    RoutingTable table = new RoutingTable(ring.self().id(), new RoundTrips(() -> 0, Duration.ZERO));
     peers.forEach(peer -> table.offer(peer, 0, 0));
     NextHop nextHop = new NextHop(ring, table, Links.NONE);
     Id key = peers.get(100).id();
@@ -152,7 +153,7 @@ class NextHopTest {
   @Test
   void ofTwoCandidatesForACellTheNearerOneIsKept() {
     Id self = Id.ZERO;
-    RoundTrips trips = new RoundTrips(Duration.ZERO);
+    RoundTrips trips = new RoundTrips(() -> 0, Duration.ZERO);
     RoutingTable table = new RoutingTable(self, trips);
     Peer held = TestRing.peers(List.of(Id.ofHex("5" + "0".repeat(39)))).get(0);
     Peer other = TestRing.peers(List.of(Id.ofHex("5" + "1".repeat(39)))).get(0);
@@ -174,7 +175,7 @@ class NextHopTest {
   void newIncarnationReplacesOldRoutingTableEntry() {
     Peer before = TestRing.peers(TestRing.ids(5, 1)).get(0);
     Peer after = new Peer(before.id(), before.endpoint(), 2);
-    RoutingTable table = new RoutingTable(Id.ZERO, new RoundTrips(Duration.ZERO));
+    RoutingTable table = new RoutingTable(Id.ZERO, new RoundTrips(() -> 0, Duration.ZERO));
     table.offer(before, 0, 0);
     table.offer(after, 0, 0);
     assertThat(table.towards(before.id())).contains(after);

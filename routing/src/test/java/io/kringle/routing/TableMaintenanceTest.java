@@ -14,6 +14,7 @@ import io.kringle.routing.table.RoundTrips;
 import io.kringle.routing.table.RoutingTable;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** How routing tables are filled and kept. */
@@ -68,7 +69,7 @@ class TableMaintenanceTest {
 
   @Test
   void prefersGossipedPeerWithLowerEstimatedRoundTrip() {
-    RoundTrips trips = new RoundTrips(Duration.ZERO);
+    RoundTrips trips = new RoundTrips(() -> 0, Duration.ZERO);
     RoutingTable table = new RoutingTable(Id.ZERO, trips);
     Peer far = TestRing.peers(List.of(Id.ofHex("8" + "1".repeat(39)))).get(0);
     Peer near = TestRing.peers(List.of(Id.ofHex("8" + "2".repeat(39)))).get(0);
@@ -168,9 +169,26 @@ class TableMaintenanceTest {
   }
 
   @Test
+  void aDoubledTimeoutExpiresWithoutASample() {
+    AtomicLong now = new AtomicLong();
+    RoundTrips trips = new RoundTrips(now::get, Duration.ZERO);
+    trips.sample(Id.ZERO, Duration.ofMillis(80).toNanos());
+    long usual = trips.timeout(Id.ZERO);
+    trips.late(Id.ZERO);
+    trips.late(Id.ZERO);
+
+    now.set(Duration.ofMinutes(1).toNanos());
+    assertThat(trips.timeout(Id.ZERO)).isEqualTo(4 * usual);
+    now.incrementAndGet();
+    assertThat(trips.timeout(Id.ZERO)).isEqualTo(usual);
+    trips.late(Id.ZERO);
+    assertThat(trips.timeout(Id.ZERO)).isEqualTo(2 * usual);
+  }
+
+  @Test
   void timeoutsFollowTheRoundTripWithinBounds() {
     Duration ackDelay = Duration.ofMillis(10);
-    RoundTrips trips = new RoundTrips(ackDelay);
+    RoundTrips trips = new RoundTrips(() -> 0, ackDelay);
     assertThat(trips.timeout(Id.ZERO)).isEqualTo(Duration.ofMillis(310).toNanos());
     for (int i = 0; i < 50; i++) {
       trips.sample(Id.ZERO, Duration.ofMillis(1).toNanos());
@@ -195,7 +213,7 @@ class TableMaintenanceTest {
 
   @Test
   void numberOfTrackedRoundTripTimesIsBounded() {
-    RoundTrips trips = new RoundTrips(Duration.ZERO);
+    RoundTrips trips = new RoundTrips(() -> 0, Duration.ZERO);
     List<Id> ids = TestRing.ids(1, RoundTrips.MAX_PEERS + 1);
     ids.forEach(id -> trips.sample(id, 1));
     assertThat(trips.isMeasured(ids.get(0))).isFalse();

@@ -506,6 +506,8 @@ final class RestoreTest {
   @Test
   void aRingWithDataIsRefusedUnlessAPrefixIsMerged() throws IOException {
     SimulatedRing<Kringle> ring = ring(3);
+    // A merge of arcs would delay the changes that are watched below.
+    ring.run(SECOND.multipliedBy(5));
     KringleStore store = ring.node(1).store();
     for (String key : List.of("a/1", "a/2", "b/1", ".kringle/tokens/revoked")) {
       store.put(key, "old").await();

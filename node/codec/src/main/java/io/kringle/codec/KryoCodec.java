@@ -1,6 +1,5 @@
 package io.kringle.codec;
 
-import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import io.kringle.ring.Codec;
 import io.kringle.ring.MalformedMessageException;
@@ -9,8 +8,8 @@ import io.kringle.ring.Schema;
 import io.kringle.ring.UnknownMessage;
 
 /**
- * Serializes the messages between nodes with Kryo. A message is its type's number as a varint, then
- * its components ({@link RecordShape}). Not thread-safe.
+ * Serializes the messages between nodes into Kryo's buffers. A message is its type's number as a
+ * varint, then its components ({@link RecordShape}). Not thread-safe.
  *
  * <p>A component is a boolean, int, long, double, {@code String}, {@code Id}, {@code Bytes}, {@code
  * byte[]}, {@code Duration}, an enum, a record, a sealed interface of registered records, a {@link
@@ -24,37 +23,34 @@ public final class KryoCodec implements Codec {
   /** The default maximum size of an encoded message. */
   public static final int DEFAULT_MAX_BYTES = 64 * 1024 * 1024;
 
-  private final Kryo kryo = new Kryo();
+  private final WireTypes types;
   private final WireOutput out;
   private final WireInput in;
   private final Schema schema;
   private final int maxBytes;
 
   /**
-   * Creates a codec for the current content of {@code schema}.
+   * Creates a codec for the current content of {@code schema}, and for its deferred registrations.
    *
-   * @throws IllegalArgumentException if a message has a component without a wire format
+   * @throws IllegalArgumentException if a complete schema has a component without a wire format
    */
   public KryoCodec(Schema schema) {
     this(schema, DEFAULT_MAX_BYTES);
   }
 
   public KryoCodec(Schema schema, int maxBytes) {
-    SchemaCheck.check(schema);
-    kryo.setRegistrationRequired(true);
-    kryo.setReferences(false);
-    schema
-        .types()
-        .forEach(
-            (number, type) -> KryoRegistrations.register(kryo, number, type, RecordShape.of(type)));
+    if (schema.isComplete()) {
+      SchemaCheck.check(schema);
+    }
+    this.types = new WireTypes(schema, RecordShape::of);
     this.schema = schema;
     this.maxBytes = maxBytes;
-    this.out = new WireOutput(kryo, maxBytes);
-    this.in = new WireInput(kryo);
+    this.out = new WireOutput(types, maxBytes);
+    this.in = new WireInput(types);
   }
 
   public boolean knows(Class<? extends Message> type) {
-    return kryo.getClassResolver().getRegistration(type) != null;
+    return types.find(type) != null;
   }
 
   /**

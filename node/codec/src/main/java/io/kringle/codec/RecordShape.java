@@ -2,10 +2,6 @@ package io.kringle.codec;
 
 import static java.lang.invoke.MethodType.methodType;
 
-import com.esotericsoftware.kryo.Kryo;
-import com.esotericsoftware.kryo.Serializer;
-import com.esotericsoftware.kryo.io.Input;
-import com.esotericsoftware.kryo.io.Output;
 import io.kringle.ring.Added;
 import io.kringle.ring.UnknownFields;
 import java.lang.invoke.MethodHandle;
@@ -25,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A shape is two method handles, composed once per type. Reading a record is one call, which
  * reads the components straight into the constructor's arguments, without reflection or boxing.
  */
-final class RecordShape extends Serializer<Record> {
+final class RecordShape implements RecordSerializer {
   private static final ClassValue<RecordShape> SHAPES =
       new ClassValue<>() {
         @Override
@@ -50,7 +46,7 @@ final class RecordShape extends Serializer<Record> {
   private volatile @Nullable MethodHandle reader;
 
   private RecordShape(Class<? extends Record> type) {
-    super(false, true);
+
     this.type = type;
     List<RecordComponent> all = List.of(type.getRecordComponents());
     int last = all.size() - 1;
@@ -72,11 +68,7 @@ final class RecordShape extends Serializer<Record> {
   }
 
   @Override
-  public void write(Kryo kryo, Output output, Record value) {
-    write((WireOutput) output, value);
-  }
-
-  void write(WireOutput out, Record value) {
+  public void write(WireOutput out, Record value) {
     MethodHandle handle = writer;
     if (handle == null) {
       handle = makeWriter(components.size());
@@ -92,11 +84,7 @@ final class RecordShape extends Serializer<Record> {
   }
 
   @Override
-  public Record read(Kryo kryo, Input input, Class<? extends Record> registered) {
-    return read((WireInput) input);
-  }
-
-  Record read(WireInput in) {
+  public Record read(WireInput in) {
     MethodHandle handle = reader;
     if (handle == null) {
       handle = makeReader();

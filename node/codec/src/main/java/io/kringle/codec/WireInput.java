@@ -1,8 +1,7 @@
 package io.kringle.codec;
 
-import com.esotericsoftware.kryo.Kryo;
-import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.io.Input;
+import io.kringle.codec.WireTypes.WireType;
 import io.kringle.common.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
@@ -20,12 +19,12 @@ final class WireInput extends Input {
   private static final int NANOS_PER_SECOND = 1_000_000_000;
   private static final char REPLACEMENT = '\uFFFD';
 
-  private final Kryo kryo;
+  private final WireTypes types;
   private int depth;
 
-  WireInput(Kryo kryo) {
+  WireInput(WireTypes types) {
     super(new byte[0]);
-    this.kryo = kryo;
+    this.types = types;
   }
 
   void open(byte[] bytes, int offset, int length) {
@@ -146,7 +145,7 @@ final class WireInput extends Input {
   /** Reads the number of a message or record, 1 or more. */
   int takeNumber() {
     int number = readVarInt(true);
-    if (number < 1 || number > KryoRegistrations.MAX) {
+    if (number < 1) {
       throw new MalformedMessageException("message type is out of range: " + number);
     }
     return number;
@@ -155,15 +154,15 @@ final class WireInput extends Input {
   /** Reads a number and its record, which must be a {@code wanted}. */
   Record takeNumbered(Class<?> wanted) {
     int number = takeNumber();
-    Registration registration = KryoRegistrations.find(kryo, number);
-    if (registration == null) {
+    WireType found = types.find(number);
+    if (found == null) {
       throw new UnknownWireTypeException(number);
     }
-    if (!wanted.isAssignableFrom(registration.getType())) {
+    if (!wanted.isAssignableFrom(found.type)) {
       throw new MalformedMessageException(
           "message type " + number + " is not a " + wanted.getSimpleName());
     }
-    return takeBody(registration);
+    return found.shape().read(this);
   }
 
   /** Reads a nested message, and skips it if it is unknown. */
@@ -172,13 +171,13 @@ final class WireInput extends Input {
     int outerDepth = depth;
     int outerLimit = narrow(takeCount());
     int end = limit;
-    Registration registration = KryoRegistrations.find(kryo, number);
+    WireType found = types.find(number);
     Message message = new UnknownMessage(number);
-    if (registration == null) {
+    if (found == null) {
       position = end;
     } else {
       try {
-        message = asMessage(takeBody(registration));
+        message = asMessage(found.shape().read(this));
       } catch (UnknownWireTypeException inside) {
         message = new UnknownMessage(inside.number());
         position = end;
@@ -196,12 +195,6 @@ final class WireInput extends Input {
     }
     throw new MalformedMessageException(
         record.getClass().getSimpleName() + " is not a top-level message");
-  }
-
-  @SuppressWarnings(
-      "unchecked") // Justification: every registration past the offset has a serializer of records.
-  private Record takeBody(Registration registration) {
-    return (Record) registration.getSerializer().read(kryo, this, registration.getType());
   }
 
   /** Limits reading to {@code length} bytes; returns the previous limit, for {@link #widen}. */

@@ -1,8 +1,7 @@
 package io.kringle.codec;
 
-import com.esotericsoftware.kryo.Kryo;
-import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.io.Output;
+import io.kringle.codec.WireTypes.WireType;
 import io.kringle.common.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -14,12 +13,12 @@ final class WireOutput extends Output {
   private static final int INITIAL_BYTES = 4 * 1024;
   private static final int KEPT_BYTES = 1024 * 1024;
 
-  private final Kryo kryo;
+  private final WireTypes types;
   private int depth;
 
-  WireOutput(Kryo kryo, int maxBytes) {
+  WireOutput(WireTypes types, int maxBytes) {
     super(Math.min(INITIAL_BYTES, maxBytes), maxBytes);
-    this.kryo = kryo;
+    this.types = types;
   }
 
   /** Empties the buffer, and releases it if a large message has inflated it. */
@@ -82,24 +81,18 @@ final class WireOutput extends Output {
 
   /** Writes a record with its number, where the declared type does not determine it. */
   void putNumbered(Record value) {
-    Registration registration = kryo.getRegistration(value.getClass());
-    putCount(KryoRegistrations.of(registration));
-    putBody(registration, value);
+    WireType type = types.get(value.getClass());
+    putCount(type.number);
+    type.shape().write(this, value);
   }
 
   /** Writes a nested message with its length, so that a node that does not know it can skip it. */
   void putMessage(Message message) {
-    Registration registration = kryo.getRegistration(message.getClass());
-    putCount(KryoRegistrations.of(registration));
+    WireType type = types.get(message.getClass());
+    putCount(type.number);
     int start = begin();
-    putBody(registration, (Record) message);
+    type.shape().write(this, (Record) message);
     end(start);
-  }
-
-  @SuppressWarnings(
-      "unchecked") // Justification: every registration past the offset has a serializer of records.
-  private void putBody(Registration registration, Record value) {
-    registration.getSerializer().write(kryo, this, value);
   }
 
   /** Enters a nested record, and enforces the reader's depth limit. */

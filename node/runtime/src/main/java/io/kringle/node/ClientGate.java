@@ -27,7 +27,10 @@ import java.util.Optional;
  * since the others receive it from a member.
  */
 final class ClientGate {
-  private static final Schema SCHEMA = Schemas.all();
+  /** Loaded at the first message of a client, which a client itself rarely gets. */
+  private static final class Rules {
+    static final Schema SCHEMA = Schemas.all();
+  }
 
   /** The request number of a refusal that answers no request; real numbers are positive. */
   private static final long NO_REQUEST = 0;
@@ -106,7 +109,7 @@ final class ClientGate {
       String text = "message type " + unknown.number() + " is unknown on the receiving node";
       return Optional.of(Failure.of(Failure.Kind.NO_SERVICE, text));
     }
-    Optional<Requirement> requirement = SCHEMA.requirement(message);
+    Optional<Requirement> requirement = Rules.SCHEMA.requirement(message);
     if (requirement.isEmpty()) {
       return Optional.of(violation("a client may not send " + name(message)));
     }
@@ -155,7 +158,7 @@ final class ClientGate {
               .with(client)
               .with("token", grant.id())
               .with("reason", failure.message()));
-      SCHEMA
+      Rules.SCHEMA
           .denialNotice(objection.cause(), failure.message())
           .ifPresent(notice -> world.send(client, notice));
     } else {

@@ -44,7 +44,6 @@ import io.kringle.routing.AskOptions;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -69,6 +68,7 @@ public final class LiveNode implements Kringle {
 
   private final Duration locateTimeout;
   private final MemberOnly memberOnly;
+  private final FeatureRuntimes features;
   private final NodeServices services;
   private final LeaveOperation leaving;
 
@@ -111,10 +111,13 @@ public final class LiveNode implements Kringle {
             platform.dataDirectory(),
             config.storage().reserveBytes(),
             memberOnly);
-    List<FeatureRuntime> features = new ArrayList<>();
-    Features.all().forEach(feature -> features.add(feature.runtime(context)));
-    features.add(new LiveTokens(context, new GatewayCallers(), platform::ringKeys));
-    features.add(new NodeMover(this, config, context, platform));
+    features =
+        new FeatureRuntimes(
+            context,
+            config.client(),
+            List.of(
+                new LiveTokens(context, new GatewayCallers(), platform::ringKeys),
+                new NodeMover(this, config, context, platform)));
     services = new NodeServices(platform, features);
     leaving = new LeaveOperation(calls, platform, services, this::endLeft);
     supervisor =
@@ -126,7 +129,7 @@ public final class LiveNode implements Kringle {
     instance.tell(
         stack -> {
           memberOnly.attach(stack);
-          services.forEach(feature -> feature.attach(stack));
+          features.attach(stack);
           leaving.restarted();
         });
     runSetup();
@@ -227,7 +230,7 @@ public final class LiveNode implements Kringle {
 
   @Override
   public <T> T feature(Class<T> api) {
-    return services.api(api);
+    return features.api(api);
   }
 
   @Override

@@ -121,11 +121,12 @@ final class MembersLayer implements Layer, RingListener {
   }
 
   /** Registers the handlers that need the whole stack. */
-  void serve(ProtocolStack whole, Replication local) {
+  void serve(ProtocolStack whole, Optional<Replication> local) {
     stack = whole;
-    replication = Optional.of(local);
+    replication = local;
     // The response has the leaf's number of replicas, which may then differ from this node's.
-    isLearningNames |= local.replicas() != ReplicationConfig.DEFAULT.replicas();
+    isLearningNames |=
+        local.isPresent() && local.get().replicas() != ReplicationConfig.DEFAULT.replicas();
     Routing routing = context.routing();
     routing.onDeliver(
         NodeMessage.DescribeNode.class,

@@ -1,13 +1,11 @@
 package io.kringle.node;
 
+
 import io.kringle.Kringle;
 import io.kringle.common.io.Logs;
 import io.kringle.node.spi.FeatureRuntime;
-import io.kringle.node.spi.Features;
 import io.kringle.spi.Frontend;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,24 +24,16 @@ final class NodeServices {
   private static final Logger LOG = Logs.get(NodeServices.class);
 
   private final Platform platform;
-  private final List<FeatureRuntime> features;
-  private final Map<Class<?>, Object> apis = new HashMap<>();
+  private final FeatureRuntimes features;
   private volatile Map<String, Frontend.Server> frontends = Map.of();
 
-  NodeServices(Platform platform, List<FeatureRuntime> features) {
+  NodeServices(Platform platform, FeatureRuntimes features) {
     this.platform = platform;
     this.features = features;
-    features.forEach(feature -> apis.putAll(feature.apis()));
   }
 
   void forEach(Consumer<FeatureRuntime> action) {
-    features.forEach(action);
-  }
-
-  <T> T api(Class<T> type) {
-    return Optional.ofNullable(apis.get(type))
-        .map(type::cast)
-        .orElseThrow(() -> Features.missing(type));
+    features.all().forEach(action);
   }
 
   /**
@@ -63,14 +53,15 @@ final class NodeServices {
   /** Rejects new work, and waits for the application's handlers. */
   CompletionStage<Void> quiesce() {
     return ignoringFailure(
-        "waiting for handlers", () -> platform.quiesce(all(features, FeatureRuntime::drain)));
+        "waiting for handlers",
+        () -> platform.quiesce(all(features.beginDrain(), FeatureRuntime::drain)));
   }
 
   /** Takes back what the application holds, and closes the features' files and threads. */
   CompletionStage<Void> closeFeatures() {
     return ignoringFailure(
         "closing the features",
-        () -> all(features, FeatureRuntime::reclaim).thenRun(() -> forEach(FeatureRuntime::close)));
+        () -> all(features.all(), FeatureRuntime::reclaim).thenRun(features::close));
   }
 
   CompletionStage<Void> stopFrontends() {

@@ -6,6 +6,7 @@ import io.kringle.NodeInfo;
 import io.kringle.RecoveryConsent;
 import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
+import io.kringle.common.Lazy;
 import io.kringle.common.Result;
 import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Grant;
@@ -36,8 +37,10 @@ import io.kringle.replication.Backups;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
+import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.protocol.AllSubjects;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.replication.service.ChargedRequest;
 import io.kringle.replication.service.ClientIdentities;
@@ -46,11 +49,9 @@ import io.kringle.replication.service.ServiceHost;
 import io.kringle.replication.timing.SlowLog;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
-import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
@@ -75,20 +76,25 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the protocol layers of a node, and dispatches each message to its layer. Simulated and
  * real nodes run the same stack. The constructor chooses the parts that differ between a member and
  * a client.
  */
-public final class NodeStack implements ProtocolStack {
+public final class NodeStack extends ContactEvents implements ProtocolStack {
 
   private final World world;
   private final Membership ring;
   private final Router router;
   private final NatTraversal nat;
-  private final Replication replication;
-  private final ServiceHost services;
+  private final AllSubjects data;
+
+  /** Null in a client, which stores no replicas. */
+  private final @Nullable Replication replication;
+
+  private final Lazy<ServiceHost> services;
   private final Layers layers;
   private final Lifecycle lifecycle;
   private final HealthCheck health;
@@ -147,14 +153,22 @@ public final class NodeStack implements ProtocolStack {
             world, config.features().find(RequestLimits.class).map(RequestLimits::timeout));
 
     nat = new NatTraversal(world, ring, this::knownMembers, config.nat(), config.relay());
-    replication = new Replication(world, codec, ring, router, config.replication(), storage);
+    ReplicationConfig replicating = config.replication();
+    replication =
+        self.isClient() ? null : new Replication(world, codec, ring, router, replicating, storage);
+    data =
+        replication == null
+            ? AllSubjects.ofClient(world, codec, ring, router, replicating)
+            : replication.subjects();
     if (config.defence().trust() == Trust.NO_NODE) {
-      replication.distrustRelays();
+      data.distrustRelays();
     }
-    replication.identifyCallers(credentials::labelOf, this::tokenOf);
+    data.identifyCallers(credentials::labelOf, this::tokenOf);
+    ClientIdentities identities = identities(self, config);
     services =
-        new ServiceHost(
-            world, codec, ring, between.apply(replication.collections()), identities(self, config));
+        new Lazy<>(
+            () ->
+                new ServiceHost(world, codec, ring, between.apply(data.collections()), identities));
     Records records = aroundRecords.apply(records());
     LayerContext context =
         new LayerContext(
@@ -163,27 +177,30 @@ public final class NodeStack implements ProtocolStack {
             ring,
             routing(),
             records,
-            replication.ledgers(),
+            data::ledgers,
             slowLog(),
             services,
+            identities,
             config.features(),
             nat,
             () -> callers);
-    layers = new Layers(Features.all().stream().map(feature -> feature.layer(context)).toList());
-    if (ring instanceof Ring member) {
+    layers = Features.startLayers(context, self.isClient());
+    if (replication == null) {
+      lifecycle = new ClientLifecycle(ring, layers, members()::enter);
+      health = new HealthCheck(ring);
+    } else {
+      Ring member = (Ring) ring;
       member.nextHopFinder(router::towards);
-      Duration stopWithin = config.replication().stop().within();
+      Duration stopWithin = replicating.stop().within();
       lifecycle =
           new MemberLifecycle(world, member, replication, layers, stopWithin, members()::enter);
-      health =
-          MemberHealth.follow(member, replication, remembered, config.replication().replicas());
-    } else {
-      lifecycle = new ClientLifecycle(ring, replication, layers, members()::enter);
-      health = new HealthCheck(ring, replication);
+      health = MemberHealth.follow(member, replication, remembered, replicating.replicas());
     }
-    members().serve(this, replication);
+    members().serve(this, Optional.ofNullable(replication));
     TokenLookup.serve(this);
-    network.links().prefer(new PinnedPeers(ring, replication, nat), router::contacts);
+    network
+        .links()
+        .prefer(new PinnedPeers(ring, Optional.ofNullable(replication), nat), router::contacts);
   }
 
   private ClientIdentities identities(Peer self, StackConfig config) {
@@ -206,7 +223,7 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public SlowLog slowLog() {
-    return replication.slowLog();
+    return data.slowLog();
   }
 
   private List<Peer> knownMembers() {
@@ -215,12 +232,31 @@ public final class NodeStack implements ProtocolStack {
 
   /** Returns the replicated services, for their contract test. */
   public ServiceHost services() {
-    return services;
+    return services.get();
   }
 
-  /** Returns the replication layer, for the process that hosts the node. */
+  /**
+   * Returns the replication layer of a member; throws {@link IllegalStateException} in a client.
+   */
   public Replication replication() {
+    if (replication == null) {
+      throw new IllegalStateException("a client stores no replicas");
+    }
     return replication;
+  }
+
+  /** Sets the {@linkplain Replication#onOutdated listener for an outdated disk} of a member. */
+  public void onOutdated(Consumer<String> listener) {
+    if (replication != null) {
+      replication.onOutdated(listener);
+    }
+  }
+
+  /** Sets the task that {@linkplain Replication#onStorageRecovered restarts a member}. */
+  public void onStorageRecovered(Runnable restart) {
+    if (replication != null) {
+      replication.onStorageRecovered(restart);
+    }
   }
 
   @Override
@@ -235,13 +271,11 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public <L extends Layer> L layer(Class<L> type) {
-    List<Layer> all = layers.all();
-    for (int i = 0; i < all.size(); i++) {
-      if (type.isInstance(all.get(i))) {
-        return type.cast(all.get(i));
-      }
+    L layer = layers.find(type);
+    if (layer == null) {
+      throw Features.missing(type);
     }
-    throw Features.missing(type);
+    return layer;
   }
 
   /** Returns the NAT traversal, to which a real node attaches its sockets. */
@@ -278,7 +312,9 @@ public final class NodeStack implements ProtocolStack {
     if (message instanceof RoutingMessage routed) {
       router.received(from, routed);
     } else if (message instanceof ReplicationMessage replicated) {
-      replication.received(from, replicated);
+      if (replication != null) {
+        replication.received(from, replicated);
+      }
     } else if (message instanceof RingMessage maintained) {
       if (!members().intercept(from, maintained)) {
         ring.received(from, maintained);
@@ -286,6 +322,7 @@ public final class NodeStack implements ProtocolStack {
     } else if (message instanceof NatMessage signal) {
       nat.received(from, signal);
     } else {
+      layers.startOwnerOf(message.getClass());
       layers.all().forEach(layer -> deliver(layer, from, message));
     }
   }
@@ -327,38 +364,10 @@ public final class NodeStack implements ProtocolStack {
     unreachable.failed(peer, reason);
     nat.unreachable(peer, reason);
     router.unreachable(peer, reason);
-    replication.unreachable(peer);
+    if (replication != null) {
+      replication.unreachable(peer);
+    }
     layers.all().forEach(layer -> layer.unreachable(peer, reason));
-  }
-
-  @Override
-  public void contactFailed(Endpoint endpoint, String reason) {
-    ring.contactFailed(endpoint, reason);
-  }
-
-  @Override
-  public void contactRefused(Endpoint endpoint, String reason) {
-    ring.contactRefused(endpoint, reason);
-  }
-
-  @Override
-  public void otherRing(Endpoint endpoint, OtherRing other, String reason) {
-    ring.otherRing(endpoint, other, reason);
-  }
-
-  @Override
-  public void claimed(Endpoint member, String reason) {
-    ring.claimed(member, reason);
-  }
-
-  @Override
-  public void contactIsSelf(Endpoint endpoint) {
-    ring.contactIsSelf(endpoint);
-  }
-
-  @Override
-  public void dialBackFailed(Endpoint endpoint, boolean certain, String reason) {
-    ring.dialBackFailed(endpoint, certain, reason);
   }
 
   @Override
@@ -367,13 +376,13 @@ public final class NodeStack implements ProtocolStack {
   }
 
   @Override
-  public void duplicateDetected(String reason) {
-    ring.duplicateDetected(reason);
+  public Optional<Id> ringId() {
+    return ring.ringId();
   }
 
   @Override
-  public Optional<Id> ringId() {
-    return ring.ringId();
+  Membership membership() {
+    return ring;
   }
 
   @Override
@@ -393,22 +402,26 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public Records records() {
-    return replication.records();
+    return data.records();
   }
 
   @Override
   public SuspendedCollections suspended() {
-    return replication.suspended();
+    return data.suspended();
   }
 
   @Override
   public Backups backups() {
-    return replication.backups();
+    return data.backups();
   }
 
   @Override
   public void recover(long arc, RecoveryConsent consent, Consumer<Result<Recovery>> done) {
-    replication.recover(arc, consent, done);
+    if (replication == null) {
+      done.accept(Result.failed(Failure.Kind.INVALID, "a client has no replica of any arc"));
+    } else {
+      replication.recover(arc, consent, done);
+    }
   }
 
   @Override
@@ -443,7 +456,8 @@ public final class NodeStack implements ProtocolStack {
   @Override
   public MetricsSnapshot metrics() {
     MetricsSnapshot metrics =
-        StackMetrics.of(ring, router.stats(), nat.stats(), replication, health());
+        StackMetrics.of(
+            ring, router.stats(), nat.stats(), Optional.ofNullable(replication), health());
     metrics.counter("clients.refused.messages", gate.refused());
     metrics.counter("clients.denied.messages", gate.denied());
     layers.all().forEach(layer -> layer.metrics(metrics));
@@ -461,7 +475,9 @@ public final class NodeStack implements ProtocolStack {
     ring.checkInvariants();
     router.checkInvariants();
     nat.checkInvariants();
-    replication.checkInvariants();
+    if (replication != null) {
+      replication.checkInvariants();
+    }
     layers.all().forEach(Layer::checkInvariants);
   }
 

@@ -9,19 +9,22 @@ import io.kringle.transport.nat.NatTraversal;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
  * Lists the peers whose connections stay open: the leaves, the fellow members of replica groups,
  * and the relays of a node that cannot be dialled.
  */
-record PinnedPeers(RingView ring, Replication replication, NatTraversal nat)
+record PinnedPeers(RingView ring, Optional<Replication> replication, NatTraversal nat)
     implements Supplier<Collection<Peer>> {
   @Override
   public Collection<Peer> get() {
     Map<Id, Peer> pinned = new LinkedHashMap<>();
-    for (Placement arc : replication.collections().placements()) {
-      arc.members().forEach(member -> pinned.put(member.id(), member));
+    if (replication.isPresent()) {
+      for (Placement arc : replication.get().collections().placements()) {
+        arc.members().forEach(member -> pinned.put(member.id(), member));
+      }
     }
     ring.leafSet().peers().stream()
         .filter(ring::isBetweenMembers)

@@ -1,6 +1,7 @@
 package io.kringle.node;
 
 import io.kringle.codec.WireMessages;
+import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.Features;
 import io.kringle.node.tokens.TokenMessage;
 import io.kringle.replication.protocol.ReplicationWireNumbers;
@@ -16,12 +17,17 @@ public final class Schemas {
 
   /** Returns a new schema with all messages and log entries. */
   public static Schema all() {
+    return onDemand().complete();
+  }
+
+  /** Returns a new schema that {@linkplain Schema#defer defers} what only some nodes need. */
+  public static Schema onDemand() {
     Schema schema = new Schema();
     WireMessages.register(schema);
     RingWireNumbers.register(schema);
     NatWireNumbers.register(schema);
     RoutingWireNumbers.register(schema);
-    ReplicationWireNumbers.register(schema);
+    ReplicationWireNumbers.registerOnDemand(schema);
     // The node's own messages share the range 250 to 299 with service calls.
     schema
         .addCarried(252, NodeMessage.DescribeNode.class)
@@ -37,7 +43,13 @@ public final class Schemas {
         .allowFromClients(NodeMessage.DescribeNode.class, NodeMessage.DescribeNode::requirement)
         .allowFromAllClients(NodeMessage.CountHops.class);
     TokenMessage.register(schema);
-    Features.all().forEach(feature -> feature.messages(schema));
+    for (Feature feature : Features.all()) {
+      if (Features.isOnDemand(feature)) {
+        schema.defer(Features.packagePrefix(feature), feature::messages);
+      } else {
+        feature.messages(schema);
+      }
+    }
     return schema;
   }
 }

@@ -95,7 +95,8 @@ class HostileMemberTest {
               return null;
             });
     new MemberMonitor(
-            new LayerContext(world, null, ring, routing, null, null, null, null, null, null, null),
+            new LayerContext(
+                world, null, ring, routing, null, null, null, null, null, null, null, null),
             () -> new MemberReply(SELF, UP, leaves.clockwise(), leaves.counterClockwise(), 0),
             new MemberTable(reported::add),
             new BoundedMap<>(10))

@@ -46,6 +46,11 @@ public final class TopicsFeature implements Feature {
   }
 
   @Override
+  public List<Class<?>> onDemandApis() {
+    return List.of(KringleTopics.class, TopicListing.class, KringleBroadcasts.class);
+  }
+
+  @Override
   public Layer layer(LayerContext context) {
     TopicsConfig config = context.settings().get(TopicsConfig.class);
     Topics topics =

@@ -294,6 +294,7 @@ public final class RaftGroup implements RoleTransitions {
         leadership().ifPresent(Leadership::broadcastCommit);
         // The other half has its own election, which another member may win.
         node.world.after(Duration.ZERO, node::leadershipChanged);
+        leadership().ifPresent(Leadership::reconcileWhenSaved);
       }
       node.replicas.begin(number, half, replica.isLeader());
     }

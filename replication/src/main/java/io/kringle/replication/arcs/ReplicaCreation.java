@@ -158,7 +158,8 @@ public record ReplicaCreation(
             false,
             false,
             !hasSpace,
-            WritePressure.NONE));
+            WritePressure.NONE,
+            false));
   }
 
   private boolean isFree(SnapshotMessage.InstallSnapshot offer) {

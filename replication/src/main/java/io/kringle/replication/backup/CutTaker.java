@@ -8,7 +8,7 @@ import io.kringle.replication.backup.CutMessage.Held;
 import io.kringle.replication.backup.CutMessage.Pause;
 import io.kringle.replication.backup.CutMessage.Paused;
 import io.kringle.replication.backup.CutMessage.TakeSnapshot;
-import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.context.RequestContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.requests.ArcWalk;
 import io.kringle.replication.requests.ArcWalk.Piece;
@@ -37,7 +37,7 @@ final class CutTaker {
   private static final int MAX_ATTEMPTS = 3;
 
   private final OperationClient client;
-  private final ReplicationContext node;
+  private final RequestContext node;
   private final boolean includesDisposable;
   private final List<Arc> skipped;
   private final Consumer<Result<Cursor>> done;
@@ -155,7 +155,7 @@ final class CutTaker {
   }
 
   /** Sends a renewal to each holder once. A lost one shows later, as a lost snapshot. */
-  static void renew(ReplicationContext node, CutMessage.Renew request, Stream<Held> snapshots) {
+  static void renew(RequestContext node, CutMessage.Renew request, Stream<Held> snapshots) {
     for (Id holder : snapshots.map(Held::holder).distinct().toList()) {
       node.routing.ask(holder, request, AskOptions.within(LOCATE_TIMEOUT), ignored -> {});
     }

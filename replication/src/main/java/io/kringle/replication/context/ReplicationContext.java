@@ -3,7 +3,6 @@ package io.kringle.replication.context;
 import io.kringle.common.BoundedMap;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.LeaderMemory;
-import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.WritePressure;
@@ -15,14 +14,9 @@ import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Merging;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
-import io.kringle.replication.timing.SlowLog;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.RingView;
-import io.kringle.ring.World;
-import io.kringle.routing.Routing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,17 +27,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Holds the services and state that all replicas of one node share. */
-public final class ReplicationContext {
-  /** About 146 years, so that differences of two times do not overflow. */
-  private static final Duration MAX_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE / 2);
+public final class ReplicationContext extends RequestContext {
 
   private static final int MAX_DEPARTED = 64;
 
-  public final World world;
-  public final Codec codec;
-  public final RingView ring;
-  public final Routing routing;
-  public final ReplicationConfig config;
   public final ReplicaCounts replicaCounts;
   public final ArcStorage storage;
   public final Journal journal;
@@ -51,13 +38,12 @@ public final class ReplicationContext {
 
   public final PressureMonitor pressure;
   public final LeaderMemory leaderMemory;
+  public final WarmUp warmUp;
   public final KeyIndex keyIndex;
-  public final SlowLog slowLog;
 
   public final Replicas replicas;
 
   public final Counters counters = new Counters();
-  public final Callers callers = new Callers();
   public final SpaceShares spaceShares = new SpaceShares();
   public final RemovedReplicas removedReplicas;
   public final MemberLiveness liveness;
@@ -146,19 +132,8 @@ public final class ReplicationContext {
     }
   }
 
-  public ReplicationContext(
-      World world,
-      Codec codec,
-      RingView ring,
-      Routing routing,
-      ReplicationConfig config,
-      ArcStorage storage,
-      Replicas replicas) {
-    this.world = world;
-    this.codec = codec;
-    this.ring = ring;
-    this.routing = routing;
-    this.config = config;
+  public ReplicationContext(RequestContext shared, ArcStorage storage, Replicas replicas) {
+    super(shared);
     this.replicaCounts = new ReplicaCounts(config.replicas());
     this.storage = storage;
     this.replicas = replicas;
@@ -166,8 +141,8 @@ public final class ReplicationContext {
     this.journal = new Journal(world, storage);
     this.pressure = new PressureMonitor(world, storage);
 
+    this.warmUp = new WarmUp(world, () -> counters.applied);
     this.keyIndex = new KeyIndex(this);
-    this.slowLog = new SlowLog(world, sender -> callers.ofClient.apply(sender));
     this.waiting = new WaitingRequests(storage, callers);
     this.leaderMemory = new LeaderMemory(world);
     this.removedReplicas = new RemovedReplicas(codec);
@@ -245,16 +220,6 @@ public final class ReplicationContext {
   /** Whether background work, such as a snapshot, may write now. */
   public boolean acceptsBulkWrites() {
     return spaceLevel() != SpaceLevel.FULL && pressure.level() != WritePressure.STALLED;
-  }
-
-  public Peer self() {
-    return ring.self();
-  }
-
-  /** Returns the deadline for a timeout, which is capped at 146 years. */
-  public long deadline(Duration timeout) {
-    Duration counted = timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT;
-    return world.now() + counted.toNanos();
   }
 
   public boolean isSelf(Peer peer) {

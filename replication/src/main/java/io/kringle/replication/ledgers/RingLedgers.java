@@ -42,15 +42,16 @@ public final class RingLedgers implements Ledgers {
 
   public RingLedgers(OperationClient client) {
     this.client = client;
-    this.server = client.server;
+    this.server = client.server();
     this.bundler = new AppendBundler(client);
     this.queue = new AppendQueue(client, bundler);
     this.session = client.node.world.random().nextLong();
+    client.sendVia(LedgerMessage.Add.class, bundler::send);
   }
 
   /** Registers the leader and the requests. */
   public void register() {
-    client.node.onLeadershipChanged(() -> listeners.forEach(Listener::onLeadershipChanged));
+    server.node.onLeadershipChanged(() -> listeners.forEach(Listener::onLeadershipChanged));
     server.groups.subjects.addMender(LedgerMender::mend);
     server.groups.subjects.addDuty(leader -> new LedgerLeader(leader, listeners));
     server.on(LedgerMessage.Add.class, this::add);
@@ -63,7 +64,6 @@ public final class RingLedgers implements Ledgers {
         LedgerMessage.DescribeLedger::ledger,
         LedgerLeader.class,
         LedgerLeader::describeLedger);
-    client.sendVia(LedgerMessage.Add.class, bundler::send);
   }
 
   private void add(LedgerMessage.Add add, Consumer<Reply> reply) {
@@ -189,7 +189,7 @@ public final class RingLedgers implements Ledgers {
             server
                 .replica(ledger)
                 .ifPresent(here -> LedgerReader.dryRun(here, from).page(ledger, after));
-    return client.node.waiting.inAnyOrder(0, page, then);
+    return server.node.waiting.inAnyOrder(0, page, then);
   }
 
   @Override

@@ -64,6 +64,17 @@ public sealed interface LogMessage extends ReplicationMessage {
   }
 
   /**
+   * Tells a follower how far the log is committed. It gets no reply, since the next {@link Append}
+   * repeats the index.
+   */
+  record CommitNotice(long arc, long generation, long term, long commit) implements LogMessage {
+    public CommitNotice {
+      FieldRanges.sameLineage(generation, term);
+      Ranges.notNegative("a commit index", commit);
+    }
+  }
+
+  /**
    * Answers an {@link Append}, once the acknowledged entries are durable.
    *
    * @param accepted whether the log matches up to {@code index}; if not, {@code index} is the next
@@ -73,6 +84,7 @@ public sealed interface LogMessage extends ReplicationMessage {
    * @param mergeable whether the member has all records, and so can take part in a merge
    * @param exhausted whether its storage rejects even values that the leader has accepted
    * @param pressure how far its storage is behind with earlier writes
+   * @param warmingUp whether the member's JVM is still compiling after its start
    */
   record AppendReply(
       long arc,
@@ -87,7 +99,8 @@ public sealed interface LogMessage extends ReplicationMessage {
       boolean leased,
       boolean mergeable,
       boolean exhausted,
-      WritePressure pressure)
+      WritePressure pressure,
+      boolean warmingUp)
       implements LogMessage, Promise {
     public AppendReply {
       FieldRanges.sameLineage(generation, term);
@@ -111,7 +124,8 @@ public sealed interface LogMessage extends ReplicationMessage {
           leased,
           mergeable,
           exhausted,
-          pressure);
+          pressure,
+          warmingUp);
     }
 
     /** The index that a member without any state of the arc reports. */

@@ -69,17 +69,19 @@ record ReplicaRegistry(Replication replication) implements ReplicationContext.Re
 
   @Override
   public void setAside(long arc, ArcStorage.Batch batch) {
-    replication.subjects.setAside.add(
-        Objects.requireNonNull(replication.groups.byArc().get(arc)).replica, batch);
+    replication
+        .subjects
+        .setAside()
+        .add(Objects.requireNonNull(replication.groups.byArc().get(arc)).replica, batch);
   }
 
   @Override
   public boolean isSettingAside(Arc range) {
-    return replication.subjects.setAside.occupies(range);
+    return replication.subjects.setAside().occupies(range);
   }
 
   @Override
   public boolean hasSetAside() {
-    return !replication.subjects.setAside.ranges().isEmpty();
+    return !replication.subjects.setAside().ranges().isEmpty();
   }
 }

@@ -35,8 +35,10 @@ import io.kringle.replication.arcs.StorageRecovery;
 import io.kringle.replication.arcs.UnderReplication;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.transfer.SnapshotTransfers;
+import io.kringle.replication.backup.BackupServer;
 import io.kringle.replication.backup.SetAsideReplica;
 import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.context.RequestContext;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.RecoveryMessage;
@@ -49,10 +51,8 @@ import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.replication.requests.OperationServer;
-import io.kringle.replication.timing.SlowLog;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
-import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
@@ -62,7 +62,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Replicates a node's data, with one Raft group per arc. The groups follow changes of the ring in
@@ -98,6 +97,7 @@ public final class Replication {
   private final InitialReplicas initialReplicas;
   private final DiskGossip diskGossip;
   final AllSubjects subjects;
+  private final BackupServer backupServer;
   private Optional<StorageRecovery> storageRecovery = Optional.empty();
   private boolean hasStarted;
 
@@ -111,7 +111,9 @@ public final class Replication {
       ArcStorage storage) {
     this.node =
         new ReplicationContext(
-            world, codec, ring, routing, config, storage, new ReplicaRegistry(this));
+            new RequestContext(world, codec, ring, routing, config),
+            storage,
+            new ReplicaRegistry(this));
     this.transfers = new SnapshotTransfers(world, config.transfer());
     this.staleReplicas = new StaleReplicaCheck(node, groups.byArc());
     this.verification = new SenderVerification(node, staleReplicas);
@@ -137,7 +139,8 @@ public final class Replication {
     this.recoveries = new Recoveries(node, groups.byArc(), this::adopt);
     this.initialReplicas = new InitialReplicas(node, groups.all());
     this.diskGossip = new DiskGossip(node);
-    this.subjects = new AllSubjects(new OperationClient(node, server));
+    this.subjects = new AllSubjects(new OperationClient(node, () -> server));
+    this.backupServer = subjects.register();
   }
 
   /** Recovers the replicas from storage, and starts listening. Call it once, first. */
@@ -149,7 +152,7 @@ public final class Replication {
       if (meta instanceof RemovedReplica removed) {
         node.removedReplicas.restore(stored.arc(), removed);
       } else if (meta instanceof SetAsideReplica kept) {
-        subjects.setAside.restore(stored.arc(), kept);
+        subjects.setAside().restore(stored.arc(), kept);
       } else if (meta instanceof DiskReport.All heard) {
         node.memberDisks.restore(heard);
         node.spaceShares.restore(heard.charges());
@@ -163,7 +166,7 @@ public final class Replication {
     initialReplicas.begin();
     hasStarted = true;
     server.listen();
-    subjects.hints.listen();
+    subjects.hints().listen();
     node.ring.listen(new RingObserver(node, groups, fencing));
     node.ring.listen(merger);
     spaceMonitor.start();
@@ -290,6 +293,11 @@ public final class Replication {
     return initialReplicas.isComplete();
   }
 
+  /** Whether this node has just started, and is still too slow for the load of its arcs. */
+  public boolean isWarmingUp() {
+    return !node.warmUp.isOver() && node.warmUp.isLoaded();
+  }
+
   /** Returns the setting {@code replicas}. */
   public int replicas() {
     return node.config.replicas();
@@ -312,6 +320,7 @@ public final class Replication {
     storageRecovery.ifPresent(StorageRecovery::tick);
     spaceMonitor.tick();
     initialReplicas.tick();
+    node.warmUp.tick(initialReplicas.isComplete());
     node.deadSince.keySet().removeIf(id -> !node.ring.isFailed(id));
     node.liveness.retainOnly(node::isGroupMember);
     for (RaftGroup group : List.copyOf(groups.all())) {
@@ -328,7 +337,7 @@ public final class Replication {
     staleReplicas.checkAll();
     merger.check();
     fencing.check();
-    subjects.hints.tick();
+    subjects.hints().tick();
     subjects.transactions.recoverOverdue();
     // Earlier writes would raise the sequence number by which the check detects an old disk.
     if (hasReplicas() && diskCheck.hasPassed()) {
@@ -341,35 +350,17 @@ public final class Replication {
     node.world.after(TICK, this::tick);
   }
 
-  /**
-   * Makes watches rely on no node but the leaders of their keys. Call it before the first watch.
-   */
-  public void distrustRelays() {
-    subjects.hints.distrust();
+  /** Returns the access to the ring's data. */
+  public AllSubjects subjects() {
+    return subjects;
   }
 
   public Records records() {
-    return subjects.records;
-  }
-
-  public SlowLog slowLog() {
-    return node.slowLog;
+    return subjects.records();
   }
 
   public Ledgers ledgers() {
-    return subjects.ledgers;
-  }
-
-  /**
-   * Sets the sources of the tokens to which requests to collections are charged.
-   *
-   * @param ofClient returns the verified token of a sender, if that is a client
-   * @param ofRequest returns the token for which this node sends a request
-   */
-  public void identifyCallers(
-      Function<Id, Optional<String>> ofClient, Function<Message, String> ofRequest) {
-    node.callers.ofClient = ofClient;
-    node.callers.ofRequest = ofRequest;
+    return subjects.ledgers();
   }
 
   /** Returns a warning that names the token that is filling the last of this node's space. */
@@ -378,15 +369,15 @@ public final class Replication {
   }
 
   public ItemCollections collections() {
-    return subjects.collections;
+    return subjects.collections();
   }
 
   public SuspendedCollections suspended() {
-    return subjects.collections;
+    return subjects.suspended();
   }
 
   public Backups backups() {
-    return subjects.backups;
+    return subjects.backups();
   }
 
   public Handover handover() {
@@ -444,7 +435,7 @@ public final class Replication {
         node.counters.sent,
         node.counters.damaged,
         node.counters.recovered,
-        subjects.backupServer.openSnapshots(),
+        backupServer.openSnapshots(),
         groups.countClosed(),
         groups.criticalZones(),
         node.space(),

@@ -56,15 +56,98 @@ import io.kringle.spi.RestorePlan;
 
 /**
  * Assigns the numbers that identify replication's message types on the wire: 100 to 199, 300 to
- * 349, and 500 to 549. It lists those of Raft, of requests and of the stored formats; each subject
- * adds its own. The ring registers {@code Peer} and {@code Endpoint}.
+ * 349, 459, 460, and 500 to 549. It lists those of Raft, of requests and of the stored formats;
+ * each subject adds its own. The ring registers {@code Peer} and {@code Endpoint}.
  */
 public final class ReplicationWireNumbers {
 
+  private static final String PACKAGE = "io.kringle.replication.";
+
   private ReplicationWireNumbers() {}
 
-  /** Registers every type that replication sends or stores. */
+  /** Registers every type that replication sends or stores, and completes the schema. */
   public static void register(Schema schema) {
+    registerOnDemand(schema);
+    schema.complete();
+  }
+
+  /** Registers the reads and writes of records, and {@linkplain Schema#defer defers} the rest. */
+  public static void registerOnDemand(Schema schema) {
+    registerRequests(schema);
+    RecordMessage.register(schema);
+    // A reference to a method of another class would load that class.
+    schema
+        .defer(PACKAGE + "transactions.", deferred -> TransactionMessage.register(deferred))
+        .defer(PACKAGE + "service.", deferred -> CollectionMessage.register(deferred))
+        .defer(PACKAGE + "ledgers.", deferred -> LedgerMessage.register(deferred))
+        .defer(PACKAGE + "watches.", ReplicationWireNumbers::registerWatches)
+        .defer(PACKAGE + "messages.", ReplicationWireNumbers::registerReplicas)
+        .defer(PACKAGE + "backup.", ReplicationWireNumbers::registerBackups);
+  }
+
+  private static void registerRequests(Schema schema) {
+    schema
+        .add(121, OpId.class)
+        .add(124, Write.class)
+        .add(125, WriteCondition.Always.class)
+        .add(126, WriteCondition.Absent.class)
+        .add(127, WriteCondition.Present.class)
+        .add(128, WriteCondition.AtVersion.class)
+        .add(129, WriteOutcome.Written.class)
+        .add(130, WriteOutcome.Conflict.class)
+        .addCarried(135, ClientMessage.Locate.class)
+        .addCarried(138, ClientMessage.Located.class)
+        .addCarried(139, DataReply.ReadReply.class)
+        .addCarried(140, DataReply.WriteReply.class)
+        .addCarried(141, ClientMessage.NotLeader.class)
+        .addCarried(142, ClientMessage.Dropped.class)
+        .addCarried(143, ClientMessage.Busy.class)
+        .addCarried(144, ClientMessage.NoMajority.class)
+        .addCarried(145, ClientMessage.Forgotten.class)
+        .addCarried(146, ClientMessage.OutOfSpace.class)
+        .addCarried(159, DataReply.WriteAllReply.class)
+        .add(176, Arc.class)
+        .addCarried(177, ArcStatus.class)
+        .add(178, ArcStatus.Lag.class)
+        .add(179, ArcHealth.class)
+        .addCarried(183, DataReply.Added.class)
+        .addCarried(189, DataReply.NotNext.class)
+        .add(312, Edit.Increment.class)
+        .add(313, Edit.ExpiryOnly.class)
+        .add(314, Edit.KeepExpiry.class)
+        .add(315, WriteOutcome.Incremented.class)
+        .add(316, WriteOutcome.NotANumber.class)
+        .add(317, WriteOutcome.Overflow.class)
+        .add(318, Edit.RaiseFence.class)
+        .add(319, Edit.RemoveFence.class)
+        .add(320, WriteOutcome.Fenced.class)
+        .addCarried(325, ClientMessage.Restoring.class)
+        .add(503, Edit.Prepare.class)
+        .add(504, Edit.Settle.class)
+        .add(505, WriteOutcome.Contended.class)
+        .add(506, WriteOutcome.TooLarge.class)
+        .add(507, WriteOutcome.Settled.class)
+        .addCarried(514, ClientMessage.Locked.class)
+        .add(526, Edit.Attach.class);
+    schema.allowFromAllClients(ClientMessage.Locate.class);
+  }
+
+  private static void registerWatches(Schema schema) {
+    HintMessage.register(schema);
+    WatchMessage.register(schema);
+  }
+
+  private static void registerBackups(Schema schema) {
+    BackupMessage.register(schema);
+    CutMessage.register(schema);
+  }
+
+  private static void registerReplicas(Schema schema) {
+    registerRaft(schema);
+    registerStored(schema);
+  }
+
+  private static void registerRaft(Schema schema) {
     schema
         .add(100, ElectionMessage.RequestVote.class)
         .add(101, ElectionMessage.VoteReply.class)
@@ -80,6 +163,28 @@ public final class ReplicationWireNumbers {
         .add(110, MemberMessage.StaleCheck.class)
         .add(111, MemberMessage.Removed.class)
         .add(112, MemberMessage.Leave.class)
+        .add(150, RepairMessage.AuditReport.class)
+        .add(151, RepairMessage.DigestMismatch.class)
+        .add(152, RepairMessage.RepairRequest.class)
+        .add(153, RepairMessage.RepairReply.class)
+        .add(172, RecoveryMessage.Survey.class)
+        .add(173, RecoveryMessage.SurveyReply.class)
+        .add(174, RecoveryMessage.ReplicaInfo.class)
+        .add(175, RecoveryMessage.Recovered.class)
+        .addCarried(186, ClientMessage.NeighboursRequest.class)
+        .addCarried(187, ClientMessage.NeighboursReply.class)
+        .add(191, MemberMessage.Away.class)
+        .add(192, MemberMessage.AwayReply.class)
+        .add(323, MemberMessage.Newcomer.class)
+        .addCarried(193, ClientMessage.ConfigurationRequest.class)
+        .addCarried(194, ClientMessage.ConfigurationReply.class)
+        .add(195, DiskMessage.RestartNotice.class)
+        .add(196, DiskMessage.RestartReply.class)
+        .add(170, DiskMessage.DiskReports.class);
+  }
+
+  private static void registerStored(Schema schema) {
+    schema
         .addCarried(113, PastSplit.class)
         .addCarried(114, ArcMarks.class)
         .add(115, Configuration.class)
@@ -88,63 +193,21 @@ public final class ReplicationWireNumbers {
         .addCarried(118, Entry.Rows.class)
         .addCarried(119, Entry.ChangeMembers.class)
         .addCarried(120, Entry.Split.class)
-        .add(121, OpId.class)
         .addCarried(122, StoredState.class)
         .add(123, StoredState.CompletedOp.class)
-        .add(124, Write.class)
-        .add(125, WriteCondition.Always.class)
-        .add(126, WriteCondition.Absent.class)
-        .add(127, WriteCondition.Present.class)
-        .add(128, WriteCondition.AtVersion.class)
-        .add(129, WriteOutcome.Written.class)
-        .add(130, WriteOutcome.Conflict.class)
         .add(131, RowChange.class)
         .addCarried(132, LargeRecord.class)
         .addCarried(133, Stored.Value.class)
         .addCarried(134, Entry.Audit.class)
-        .addCarried(135, ClientMessage.Locate.class)
-        .addCarried(138, ClientMessage.Located.class)
-        .addCarried(139, DataReply.ReadReply.class)
-        .addCarried(140, DataReply.WriteReply.class)
-        .addCarried(141, ClientMessage.NotLeader.class)
-        .addCarried(142, ClientMessage.Dropped.class)
-        .addCarried(143, ClientMessage.Busy.class)
-        .addCarried(144, ClientMessage.NoMajority.class)
-        .addCarried(145, ClientMessage.Forgotten.class)
-        .addCarried(146, ClientMessage.OutOfSpace.class)
-        .add(150, RepairMessage.AuditReport.class)
-        .add(151, RepairMessage.DigestMismatch.class)
-        .add(152, RepairMessage.RepairRequest.class)
-        .add(153, RepairMessage.RepairReply.class)
-        .addCarried(159, DataReply.WriteAllReply.class)
         .addCarried(165, LedgerHead.class)
         .add(167, Retention.class)
         .add(171, RecoveryFence.class)
-        .add(172, RecoveryMessage.Survey.class)
-        .add(173, RecoveryMessage.SurveyReply.class)
-        .add(174, RecoveryMessage.ReplicaInfo.class)
-        .add(175, RecoveryMessage.Recovered.class)
-        .add(176, Arc.class)
-        .addCarried(177, ArcStatus.class)
-        .add(178, ArcStatus.Lag.class)
-        .add(179, ArcHealth.class)
-        .addCarried(183, DataReply.Added.class)
-        .addCarried(186, ClientMessage.NeighboursRequest.class)
-        .addCarried(187, ClientMessage.NeighboursReply.class)
         .addCarried(188, RemovedReplica.class)
-        .addCarried(189, DataReply.NotNext.class)
-        .add(191, MemberMessage.Away.class)
-        .add(192, MemberMessage.AwayReply.class)
-        .add(323, MemberMessage.Newcomer.class)
-        .addCarried(193, ClientMessage.ConfigurationRequest.class)
-        .addCarried(194, ClientMessage.ConfigurationReply.class)
-        .add(195, DiskMessage.RestartNotice.class)
-        .add(196, DiskMessage.RestartReply.class)
         .add(197, DiskState.class)
         .add(198, DiskReport.class)
+        .add(460, LogMessage.CommitNotice.class)
         .add(549, SpaceCharge.class)
         .addCarried(199, DiskReport.All.class)
-        .add(170, DiskMessage.DiskReports.class)
         .addCarried(300, LedgerItems.class)
         .addCarried(301, Entry.PrepareMerge.class)
         .addCarried(302, Entry.RollbackMerge.class)
@@ -155,39 +218,13 @@ public final class ReplicationWireNumbers {
         .add(307, Entry.RowGroup.class)
         .addCarried(308, ItemCollections.Item.class)
         .addCarried(311, Entry.Tick.class)
-        .add(312, Edit.Increment.class)
-        .add(313, Edit.ExpiryOnly.class)
-        .add(314, Edit.KeepExpiry.class)
-        .add(315, WriteOutcome.Incremented.class)
-        .add(316, WriteOutcome.NotANumber.class)
-        .add(317, WriteOutcome.Overflow.class)
-        .add(318, Edit.RaiseFence.class)
-        .add(319, Edit.RemoveFence.class)
-        .add(320, WriteOutcome.Fenced.class)
-        .addCarried(325, ClientMessage.Restoring.class)
         .add(326, RestorePlan.class)
         .add(327, RestoreMark.class)
         .add(347, LedgerEpochs.class)
         .add(348, LedgerEpochs.Start.class)
         .add(321, Epochs.class)
         .addCarried(500, Receipt.class)
-        .add(503, Edit.Prepare.class)
-        .add(504, Edit.Settle.class)
-        .add(505, WriteOutcome.Contended.class)
-        .add(506, WriteOutcome.TooLarge.class)
-        .add(507, WriteOutcome.Settled.class)
         .add(508, Intent.class)
-        .addCarried(514, ClientMessage.Locked.class)
-        .add(526, Edit.Attach.class)
         .add(527, Attachment.class);
-    schema.allowFromAllClients(ClientMessage.Locate.class);
-    RecordMessage.register(schema);
-    TransactionMessage.register(schema);
-    HintMessage.register(schema);
-    WatchMessage.register(schema);
-    LedgerMessage.register(schema);
-    CollectionMessage.register(schema);
-    BackupMessage.register(schema);
-    CutMessage.register(schema);
   }
 }

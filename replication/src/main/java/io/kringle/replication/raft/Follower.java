@@ -47,6 +47,7 @@ public final class Follower {
 
   public void listen(MessageDispatcher inbox) {
     inbox.on(LogMessage.Append.class, this::append);
+    inbox.on(LogMessage.CommitNotice.class, this::onCommit);
   }
 
   /** Resets the state of the previous term, as the new leader may have another log. */
@@ -93,8 +94,20 @@ public final class Follower {
     verified = Math.max(verified, append.previous() + taken.size());
     round = Math.max(round, append.round());
     replyDue = true;
-    consistency.committed(append.commit());
-    committed = Math.max(committed, Math.min(append.commit(), verified));
+    commit(append.commit());
+  }
+
+  private void onCommit(Peer from, LogMessage.CommitNotice notice) {
+    if (notice.term() == replica.term()
+        && from.equals(replica.leader().orElse(null))
+        && !replica.isInstalling()) {
+      commit(notice.commit());
+    }
+  }
+
+  private void commit(long index) {
+    consistency.committed(index);
+    committed = Math.max(committed, Math.min(index, verified));
     saved();
   }
 
@@ -264,6 +277,7 @@ public final class Follower {
             replica.lease.covers(ofRound),
             replica.hasAllRecords(),
             replica.node.spaceLevel() == SpaceLevel.FULL,
-            reported));
+            reported,
+            !replica.node.warmUp.mayLead()));
   }
 }

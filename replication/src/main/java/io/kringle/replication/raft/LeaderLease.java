@@ -20,7 +20,7 @@ public final class LeaderLease {
   private final Quorum members;
   private final ReadQueue rounds;
   private final long requestedMillis;
-  private final long usableNanos;
+  final long usableNanos;
 
   /** The round whose replies count for the next lease (0: none), and its start time. */
   private long round;
@@ -72,12 +72,21 @@ public final class LeaderLease {
     }
   }
 
-  void onReply() {
-    if (round > 0 && members.agreed(progress -> progress.leasedRound, round) >= round) {
+  /** Whether the round that will bring the next lease is in flight. */
+  boolean isRequested() {
+    return round > 0;
+  }
+
+  /** Returns whether a majority has just granted the lease. */
+  boolean onReply() {
+    boolean isGranted =
+        round > 0 && members.agreed(progress -> progress.leasedRound, round) >= round;
+    if (isGranted) {
       round = 0;
       held = true;
       until = since + usableNanos;
     }
+    return isGranted;
   }
 
   /** Drops the lease, as other voters count from now on. */

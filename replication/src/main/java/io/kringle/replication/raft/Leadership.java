@@ -22,6 +22,7 @@ import java.util.function.Function;
 public final class Leadership {
   private static final Duration TICK = Duration.ofMillis(200);
   private static final Duration LAZY_SEND_DELAY = Duration.ofMillis(5);
+  private static final Duration NOTICE_CHECK = Duration.ofSeconds(1);
   private static final long PROBE_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
   private static final long SPACE_POLL_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -29,12 +30,14 @@ public final class Leadership {
   public final Quorum members;
   public final LeaderLease lease;
   public final LeadershipTransfer transfer;
+  public final Confirmations confirmations;
   private final Replica replica;
   private final ReplicationContext node;
   private final RoleTransitions roles;
   private final LogApplier applier;
   private final RecordConsistency consistency;
   private final Replicator replicator;
+  private final RoundHedge hedge;
   private final Placement placement;
 
   /** Index of this term's first entry. */
@@ -56,6 +59,7 @@ public final class Leadership {
   private boolean over;
   private Timer tick = Timer.NONE;
   private Timer lazyTimer = Timer.NONE;
+  private Timer noticeTimer = Timer.NONE;
 
   /** Chooses the members of the group, and its leader. */
   public interface Placement {
@@ -88,6 +92,8 @@ public final class Leadership {
     this.lease = new LeaderLease(replica, members, reads);
     this.replicator = new Replicator(replica, applier, reads, lease, transfers);
     this.transfer = new LeadershipTransfer(replica, members, lease);
+    this.confirmations = new Confirmations(replica, members, reads);
+    this.hedge = new RoundHedge(replica, members, reads);
     this.placement = placement.apply(this);
   }
 
@@ -179,9 +185,13 @@ public final class Leadership {
       }
     }
     if (!over) {
-      lease.onReply();
+      boolean isLeaseNew = lease.onReply();
       long confirmed = members.agreed(progress -> progress.ackedRound, reads.round());
+      hedge.confirmed(confirmed);
       reads.serve(confirmed, replica.applied());
+      if (isLeaseNew && lease.isHeld()) {
+        reads.serveAll(replica.applied());
+      }
     }
   }
 
@@ -197,10 +207,25 @@ public final class Leadership {
     for (int i = 0; i < members.others().size(); i++) {
       MemberProgress progress = members.others().get(i);
       replicator.sendEntries(progress);
-      if (progress.sentCommit < replica.commit()) {
-        replicator.sendEmpty(progress);
+      replicator.sendCommit(progress, transfer.isInFlight());
+    }
+    scheduleNoticeCheck();
+  }
+
+  private void scheduleNoticeCheck() {
+    if (noticeTimer == Timer.NONE) {
+      noticeTimer = node.world.after(NOTICE_CHECK, this::checkNotices);
+    }
+  }
+
+  private void checkNotices() {
+    noticeTimer = Timer.NONE;
+    for (MemberProgress progress : members.others()) {
+      if (replicator.confirmCommit(progress)) {
+        scheduleNoticeCheck();
       }
     }
+    replica.touch();
   }
 
   /** Sends the commit index to all members immediately. */
@@ -218,7 +243,9 @@ public final class Leadership {
   /** Requests a new round of replies from all members; returns its number. */
   public long startRound() {
     replica.touch();
-    return reads.wantRound();
+    long round = reads.wantRound();
+    reads.sendToAll(round);
+    return round;
   }
 
   public boolean hasReplied(Peer member, long round) {
@@ -286,6 +313,12 @@ public final class Leadership {
     for (Peer peer : before.members()) {
       replica.notifyRemoved(peer, before.generation());
     }
+
+    reconcileWhenSaved();
+  }
+
+  /** Takes the next step once this node has persisted the commit of a change. */
+  public void reconcileWhenSaved() {
     recording = true;
     replica.whenSaved(this::recorded);
   }
@@ -331,8 +364,9 @@ public final class Leadership {
   // Time.
 
   public void turnEnded() {
-    if (reads.startRound()) {
+    if (!isLeaseImminent() && reads.startRound()) {
       lease.roundBegun();
+      hedge.roundBegun();
     }
     replicate();
     transfer.advance();
@@ -349,14 +383,25 @@ public final class Leadership {
     }
   }
 
+  /** Whether the round in flight will bring a lease, which also serves the later reads. */
+  private boolean isLeaseImminent() {
+    return lease.isRequested() && hedge.endsWithin(lease.usableNanos) && !reads.isWantedFromAll();
+  }
+
   private void replicate() {
     boolean mayWait = !transfer.isInFlight() && members.isPromptMajority();
+    if (!mayWait || hedge.isLate()) {
+      reads.sendToAll(reads.round());
+    }
     for (int i = 0; i < members.others().size(); i++) {
       MemberProgress progress = members.others().get(i);
       if (mayWait && replicator.mayWait(progress)) {
         scheduleLazySend();
       } else {
         replicator.sendEntries(progress);
+      }
+      if (transfer.isInFlight()) {
+        replicator.sendCommit(progress, true);
       }
     }
   }
@@ -398,7 +443,9 @@ public final class Leadership {
     members.end();
     placement.end();
     transfer.end();
+    hedge.end();
     tick.cancel();
     lazyTimer.cancel();
+    noticeTimer.cancel();
   }
 }

@@ -42,6 +42,9 @@ public final class MemberProgress {
 
   long sentCommit;
 
+  /** The commit index that it was sent without a request for a reply. */
+  long noticedCommit;
+
   /** The latest confirmation round that the member has acknowledged, and that it was sent. */
   long ackedRound;
 
@@ -69,13 +72,18 @@ public final class MemberProgress {
 
   long entriesSentAt;
 
+  boolean isWarmingUp;
+
+  /** Whether the latest entries came soon after earlier ones, so that more are likely. */
+  boolean expectsEntries;
+
   /** Whether it can take part in a merge. */
   boolean mergeable;
 
   /** Whether {@code next} is a guess. */
   boolean probing = true;
 
-  /** Whether the member was in the majority that made the last commit. */
+  /** Whether the member was in the majority that made the last commit, or saved a late round. */
   boolean prompt;
 
   /** The value of {@link Log#written} when the member had last been sent everything. */
@@ -111,6 +119,11 @@ public final class MemberProgress {
   /** Whether the member's disk is neither slow nor behind. */
   public boolean keepsUp() {
     return pressure == WritePressure.NONE;
+  }
+
+  /** Whether the member has just started, and is still slow. */
+  public boolean isWarmingUp() {
+    return isWarmingUp;
   }
 
   public boolean hasSpace() {

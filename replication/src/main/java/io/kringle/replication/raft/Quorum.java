@@ -90,11 +90,16 @@ public final class Quorum {
     return count >= replica.configuration().majority();
   }
 
-  /** Marks the members that have {@code index} as prompt: they get new entries first. */
+  /** Marks the members that have {@code index} as prompt: they get new entries and rounds first. */
   void reached(long index) {
     for (int i = 0; i < others.size(); i++) {
       others.get(i).prompt = others.get(i).match >= index;
     }
+  }
+
+  /** Marks the members that have replied to a round as prompt. */
+  void replied(long round) {
+    others.forEach(progress -> progress.prompt = progress.ackedRound >= round);
   }
 
   /** Whether the live prompt members are a majority. */

@@ -21,6 +21,10 @@ public final class ReadQueue {
   private final QueueShares shares = new QueueShares(MAX_WAITING, Long.MAX_VALUE);
   private final Supplier<String> caller;
   private long round;
+
+  /** The latest round that goes to all members. Later ones go to a majority only. */
+  private long roundForAll;
+
   private boolean wanted;
 
   private record Waiting(
@@ -65,6 +69,19 @@ public final class ReadQueue {
     return round;
   }
 
+  /** Sends a round to all members. It may be the wanted one. */
+  void sendToAll(long number) {
+    roundForAll = Math.max(roundForAll, number);
+  }
+
+  boolean isWantedFromAll() {
+    return roundForAll > round;
+  }
+
+  long roundForAll() {
+    return Math.min(round, roundForAll);
+  }
+
   boolean isWaiting() {
     return !waiting.isEmpty();
   }
@@ -81,6 +98,18 @@ public final class ReadQueue {
       Waiting first = removeFirst();
       first.request().answer(first.done());
     }
+  }
+
+  /** Serves the reads up to the applied index, because a lease confirms all that have arrived. */
+  void serveAll(long applied) {
+    // A read may add another, which has then arrived after the lease was checked.
+    for (int left = waiting.size();
+        left > 0 && !waiting.isEmpty() && waiting.peekFirst().index() <= applied;
+        left--) {
+      Waiting first = removeFirst();
+      first.request().answer(first.done());
+    }
+    wanted &= isWaiting() || isWantedFromAll();
   }
 
   private Waiting removeFirst() {

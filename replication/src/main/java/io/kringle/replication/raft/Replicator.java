@@ -1,6 +1,7 @@
 package io.kringle.replication.raft;
 
 import io.kringle.common.Bytes;
+import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.LogMessage;
@@ -25,6 +26,9 @@ final class Replicator {
    * would delay its replies until the ring declares it dead.
    */
   private static final long PACE_NANOS = Duration.ofSeconds(3).toNanos();
+
+  /** The next checkpoint of the arc's clock, if there is one, comes sooner. */
+  private static final long NOTICE_TIMEOUT_NANOS = ReplicationConfig.MAX_CLOCK_LOSS.toNanos();
 
   private final Replica replica;
   private final ReplicationContext node;
@@ -56,11 +60,16 @@ final class Replicator {
     return !progress.prompt
         && !progress.probing
         && progress.snapshot.isEmpty()
-        && progress.sentRound == reads.round()
+        && progress.sentRound >= roundFor(progress)
         && replica.log.last() - progress.next < MAX_HELD
         && replica.log.written() - progress.sentBytes < MAX_HELD_BYTES
         && replica.configurations.latestIndex() <= replica.commit()
         && replica.configuration().votes(progress.peer);
+  }
+
+  /** Returns the latest round that a member must answer. */
+  private long roundFor(MemberProgress progress) {
+    return progress.prompt ? reads.round() : reads.roundForAll();
   }
 
   /** Sends as many entries as the window allows. */
@@ -70,7 +79,7 @@ final class Replicator {
       progress.probeFrom(replica.log.last());
     }
     if (progress.snapshot.isPresent()) {
-      if (progress.sentRound < reads.round() && replica.configuration().votes(progress.peer)) {
+      if (progress.sentRound < roundFor(progress) && replica.configuration().votes(progress.peer)) {
         sendKeepAlive(progress);
       }
       return;
@@ -91,6 +100,7 @@ final class Replicator {
               ? slice.subList(0, (int) (last + 1 - progress.next))
               : slice;
       send(progress, progress.next - 1, entries);
+      progress.expectsEntries = node.world.now() - progress.entriesSentAt < NOTICE_TIMEOUT_NANOS;
       progress.entriesSentAt = node.world.now();
       progress.sent(progress.next + entries.size() - 1);
       sent = true;
@@ -98,7 +108,7 @@ final class Replicator {
     if (progress.next > last) {
       progress.sentBytes = replica.log.written();
     }
-    if (!sent && progress.sentRound < reads.round()) {
+    if (!sent && progress.sentRound < roundFor(progress)) {
       sendEmpty(progress);
     }
   }
@@ -124,6 +134,44 @@ final class Replicator {
     }
     Entry next = replica.log.entry(progress.next);
     return isStalled ? !next.changesRecords() : !next.hasValue();
+  }
+
+  /**
+   * Sends a new commit index. It asks for no reply if an append will probably follow, unless the
+   * leader waits for the member to apply the entries.
+   *
+   * @param isAwaited whether it does so for another reason than a change of the configuration
+   */
+  void sendCommit(MemberProgress progress, boolean isAwaited) {
+    if (progress.sentCommit >= replica.commit()) {
+      return;
+    }
+    if (isAwaited
+        || !progress.expectsEntries
+        || progress.probing
+        || progress.catchingUp
+        || progress.knownCommit < replica.configurations.latestIndex()) {
+      sendEmpty(progress);
+    } else if (progress.noticedCommit < replica.commit()) {
+      progress.noticedCommit = replica.commit();
+      node.send(
+          progress.peer,
+          new LogMessage.CommitNotice(
+              replica.arc, replica.generation(), replica.term(), replica.commit()));
+    }
+  }
+
+  /**
+   * Makes sure that a notice of the commit index has arrived, once no further append has followed
+   * it for a while. Returns whether that is still to do.
+   */
+  boolean confirmCommit(MemberProgress progress) {
+    boolean isUnconfirmed = progress.sentCommit < progress.noticedCommit;
+    if (isUnconfirmed && node.world.now() - progress.sentAt >= NOTICE_TIMEOUT_NANOS) {
+      sendEmpty(progress);
+      return false;
+    }
+    return isUnconfirmed;
   }
 
   /** Sends only the commit index and the current round. */
@@ -171,10 +219,15 @@ final class Replicator {
     progress.exhausted = reply.exhausted();
     progress.pressure = reply.pressure();
     progress.mergeable = reply.mergeable();
+    progress.isWarmingUp = reply.warmingUp();
     if (reply.accepted()) {
       progress.accepted(reply.index());
       progress.catchingUp &= replica.log.last() - progress.match > node.config.log().entries() / 4;
     } else if (reply.index() == LogMessage.AppendReply.NOTHING) {
+      if (reply.generation() > 0) {
+        // The member has a replica by now. It ignores offers while it checks another leader's.
+        progress.snapshot.filter(SnapshotTransfer::isOffering).ifPresent(SnapshotTransfer::repeat);
+      }
       beginSnapshot(progress);
     } else if (progress.snapshot.isEmpty() && reply.index() >= progress.match) {
       progress.probeFrom(reply.index() + 1);
@@ -216,8 +269,13 @@ final class Replicator {
   boolean isOutstanding(MemberProgress progress) {
     return progress.snapshot.isPresent()
         || progress.match < lastFor(progress)
-        || progress.knownCommit < replica.commit()
-        || (reads.isWaiting() && progress.ackedRound < reads.round());
+        || progress.knownCommit < awaitedCommit(progress)
+        || (reads.isWaiting() && progress.ackedRound < roundFor(progress));
+  }
+
+  /** Returns the commit index that a member must acknowledge; a notice needs no reply. */
+  private long awaitedCommit(MemberProgress progress) {
+    return progress.noticedCommit < replica.commit() ? replica.commit() : progress.sentCommit;
   }
 
   private boolean isOverdue(MemberProgress progress) {

@@ -15,6 +15,9 @@ public interface SnapshotTransfer {
   /** Whether a sent message is unacknowledged. */
   boolean isAwaiting();
 
+  /** Whether the receiver has not answered the offer yet. */
+  boolean isOffering();
+
   /** Whether that message must be lost, whatever the receiver has replied to other messages. */
   boolean isOverdue();
 

@@ -16,7 +16,7 @@ import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.ArcHealthCheck;
-import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.context.RequestContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.FieldRanges;
@@ -34,10 +34,10 @@ import java.util.stream.IntStream;
 
 /** Validates and executes this node's reads and writes of replicated key-value records. */
 public final class RingRecords implements Records {
-  private final ReplicationContext node;
+  private final RequestContext node;
   private final OperationClient client;
   private final StaleReads staleReads;
-  private final RecordServer server;
+  private final Optional<RecordServer> server;
   private final RecordWrites writes;
   private final Transactions transactions;
   private final BiFunction<WatchTarget, WatchListener, Result<Watch>> watches;
@@ -45,10 +45,10 @@ public final class RingRecords implements Records {
   /** The number of unanswered requests in batches. */
   private int batched;
 
-  /** {@code watches} opens a watch whose target is valid. */
+  /** A client has no {@code server}. {@code watches} opens a watch whose target is valid. */
   public RingRecords(
       OperationClient client,
-      RecordServer server,
+      Optional<RecordServer> server,
       RecordWrites writes,
       Transactions transactions,
       BiFunction<WatchTarget, WatchListener, Result<Watch>> watches) {
@@ -273,7 +273,9 @@ public final class RingRecords implements Records {
 
   @Override
   public void onAlarm(AlarmListener listener) {
-    server.alarmListener = listener;
+    if (server.isPresent()) {
+      server.get().alarmListener = listener;
+    }
   }
 
   @Override
@@ -297,7 +299,9 @@ public final class RingRecords implements Records {
 
   @Override
   public List<ArcStatus> arcs() {
-    return client.server.groups.all().stream().map(ArcHealthCheck::status).toList();
+    return client.isMember()
+        ? client.server().groups.all().stream().map(ArcHealthCheck::status).toList()
+        : List.of();
   }
 
   // Validation.

@@ -4,7 +4,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.replication.Versioned;
-import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.context.RequestContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.requests.OperationClient;
@@ -29,12 +29,12 @@ final class StaleReads {
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
-  private final ReplicationContext node;
+  private final RequestContext node;
   private final OperationClient client;
-  private final RecordServer server;
+  private final Optional<RecordServer> server;
   private int inFlight;
 
-  StaleReads(OperationClient client, RecordServer server) {
+  StaleReads(OperationClient client, Optional<RecordServer> server) {
     this.server = server;
     this.node = client.node;
     this.client = client;
@@ -76,7 +76,11 @@ final class StaleReads {
       isLocal = true;
       client.local.readReplica(
           () -> {
-            server.readStale(request.key(), this::onLocal);
+            if (server.isPresent()) {
+              server.get().readStale(request.key(), this::onLocal);
+            } else {
+              onLocal(Optional.empty());
+            }
             limitWait();
           });
     }

@@ -4,7 +4,7 @@ import io.kringle.common.Deadline;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
-import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.context.RequestContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Sends one request to the leader for its key, and retries until a reply or the deadline. */
 public final class ClientOperation extends Deadline {
   private static final long MIN_BACK_OFF_MILLIS = 10;
   private static final int MAX_DOUBLINGS = 4;
   private static final long MAX_BACK_OFF_MILLIS = 200;
+  private static final int MAX_PATIENCE = 4;
 
   /**
    * A write that was rejected for lack of space, or by a closed arc, is not retried with less time
@@ -36,7 +38,7 @@ public final class ClientOperation extends Deadline {
           "the key's range has no leader that can reach a majority of its replicas");
 
   private final OperationClient client;
-  private final ReplicationContext node;
+  private final RequestContext node;
   private final Id id;
   private final long deadline;
   private final Consumer<Result<ClientMessage.Reply>> done;
@@ -51,6 +53,11 @@ public final class ClientOperation extends Deadline {
 
   private final List<Peer> hints = new ArrayList<>();
   private Optional<Id> unreachable = Optional.empty();
+
+  /** The last leader that did not reply, and the factor for the timeout of an attempt at it. */
+  private @Nullable Id silent;
+
+  private int patience = 1;
   private Timer backOff = Timer.NONE;
   private Failure refusal = NO_LEADER;
 
@@ -107,9 +114,9 @@ public final class ClientOperation extends Deadline {
       expire();
       return;
     }
-    if (client.server.leads(id)) {
+    if (client.isMember() && client.server().leads(id)) {
       int mine = ++attempt;
-      sending(client.server.applied(id));
+      sending(client.server().applied(id));
       client.local.send(request, reply -> onReply(mine, reply));
       return;
     }
@@ -133,10 +140,11 @@ public final class ClientOperation extends Deadline {
         result -> {
           if (result instanceof Result.Ok<Message> ok
               && ok.value() instanceof ClientMessage.Reply r) {
-            if (r instanceof ClientMessage.NotLeader) {
-              unreachable = Optional.of(leader.id());
+            if (r instanceof ClientMessage.NotLeader elsewhere) {
+              redirected(mine, leader, elsewhere);
+            } else {
+              onReply(mine, r);
             }
-            onReply(mine, r);
           } else if (result.denial().isEmpty()) {
             lost(mine, leader);
           } else if (!finished) {
@@ -144,7 +152,11 @@ public final class ClientOperation extends Deadline {
             finish(Result.failed(result.denial().get()));
           }
         };
-    client.sendAttempt(leader, request, deadline, onResult);
+    // A leader that was found again after a timeout is slow. Repeating the request at the same pace
+    // would add to its queue, and discard each of its replies.
+    patience =
+        silent != null && silent.equals(leader.id()) ? Math.min(MAX_PATIENCE, 2 * patience) : 1;
+    client.sendAttempt(leader, request, deadline, patience, onResult);
   }
 
   /** Restamps the request with the log index, unless an earlier attempt may have had an effect. */
@@ -156,10 +168,30 @@ public final class ClientOperation extends Deadline {
     }
   }
 
+  private void redirected(int number, Peer refusing, ClientMessage.NotLeader elsewhere) {
+    if (finished || number != attempt) {
+      return;
+    }
+    sent = false;
+    refusal = NO_LEADER;
+    isBlocked = false;
+    unreachable = Optional.of(refusing.id());
+    Optional<Peer> cached =
+        client.leaders.redirect(id, refusing, elsewhere.leader())
+            ? client.known(id).map(LeaderCache.Known::leader).filter(this::isNew)
+            : Optional.empty();
+    if (cached.isPresent()) {
+      send(cached.get());
+    } else {
+      take(elsewhere);
+    }
+  }
+
   private void lost(int number, Peer leader) {
     if (!finished && number == attempt) {
       maybeAppended = true;
       sent = false;
+      silent = leader.id();
       unreachable = Optional.of(leader.id());
       client.leaders.forget(id);
       backOff();

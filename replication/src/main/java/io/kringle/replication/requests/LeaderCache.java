@@ -42,6 +42,27 @@ public final class LeaderCache {
     find(id).ifPresent(known -> remember(known.arc(), known.leader(), applied));
   }
 
+  /**
+   * Handles the refusal of a node that no longer leads an id. The many requests that it refuses
+   * after a transfer of leadership then need one lookup, and not one each.
+   *
+   * @param successor the leader that it names; cached until a lookup tells more
+   * @return whether the cache had already named another leader
+   */
+  boolean redirect(Id id, Peer refusing, Optional<Peer> successor) {
+    Optional<Known> known = find(id);
+    if (known.filter(each -> !each.leader().id().equals(refusing.id())).isPresent()) {
+      return true;
+    }
+    if (known.isPresent()
+        && successor.filter(each -> !each.id().equals(refusing.id())).isPresent()) {
+      remember(known.get().arc(), successor.get(), 0);
+    } else {
+      forget(id);
+    }
+    return false;
+  }
+
   public void forget(Id id) {
     Optional<Id> start = find(id).map(known -> known.arc().from());
     start.ifPresent(byStart::remove);

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Carries the requests of this node to its own {@link OperationServer}, as the network does for
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
  * being built.
  */
 public final class LocalRequests {
-  private final OperationServer server;
+  private final Supplier<OperationServer> server;
   private final DeferredCalls later;
   private final BiConsumer<ClientMessage, Runnable> whenRoom;
 
@@ -30,7 +31,9 @@ public final class LocalRequests {
 
   /** {@code whenRoom} starts a request once there is room for its reply. */
   LocalRequests(
-      OperationServer server, DeferredCalls later, BiConsumer<ClientMessage, Runnable> whenRoom) {
+      Supplier<OperationServer> server,
+      DeferredCalls later,
+      BiConsumer<ClientMessage, Runnable> whenRoom) {
     this.server = server;
     this.later = later;
     this.whenRoom = whenRoom;
@@ -39,7 +42,7 @@ public final class LocalRequests {
   /** Sends a request. Writes keep their order; a read may wait until there is room for it. */
   void send(ClientMessage request, Consumer<ClientMessage.Reply> reply) {
     if (isServingBatch && request.isPartOfRead()) {
-      nextChunks.add(() -> server.serve(request, reply));
+      nextChunks.add(() -> server.get().serve(request, reply));
     } else {
       later.add(() -> whenRoom.accept(request, () -> serve(request, reply)));
     }
@@ -47,7 +50,7 @@ public final class LocalRequests {
 
   private void serve(ClientMessage request, Consumer<ClientMessage.Reply> reply) {
     isServingBatch = request.isPartOfRead();
-    server.serve(request, reply);
+    server.get().serve(request, reply);
     while (!nextChunks.isEmpty()) {
       nextChunks.remove().run();
     }

@@ -4,7 +4,7 @@ import io.kringle.common.Deadlines;
 import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.context.RequestContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Sends this node's requests to the leaders for their ids, which it remembers. An operation goes to
@@ -34,8 +35,8 @@ public final class OperationClient {
   /** For requests that the leader may hold. */
   private static final Duration LONG_POLL_ATTEMPT_TIMEOUT = ATTEMPT_TIMEOUT.plus(MAX_HOLD);
 
-  public final ReplicationContext node;
-  public final OperationServer server;
+  public final RequestContext node;
+
   public final LeaderCache leaders = new LeaderCache();
   public final LocalRequests local;
   private final Map<Class<?>, Sender<ClientMessage>> senders = new HashMap<>();
@@ -44,16 +45,30 @@ public final class OperationClient {
   final Deadlines inFlight;
 
   private final DeferredCalls answers;
+  private final Supplier<OperationServer> server;
+  private final boolean isMember;
 
   /** The size of the values that have not reached their callers yet. */
   private long answerBytes;
 
-  public OperationClient(ReplicationContext node, OperationServer server) {
+  /** {@code server} is not asked for reads and writes of a node that stores no replicas. */
+  public OperationClient(RequestContext node, Supplier<OperationServer> server) {
+    this.isMember = !node.self().isClient();
     this.node = node;
     this.server = server;
     this.inFlight = new Deadlines(node.world);
     this.answers = new DeferredCalls(node.world);
     this.local = new LocalRequests(server, answers, this::whenRoomFor);
+  }
+
+  /** Whether this node is a member, which may store replicas. */
+  public boolean isMember() {
+    return isMember;
+  }
+
+  /** Returns the server of this node. That of a client has no replicas, and gets no requests. */
+  public OperationServer server() {
+    return server.get();
   }
 
   /** Executes a request; {@code done} is called once, in a later step, within the timeout. */
@@ -176,7 +191,7 @@ public final class OperationClient {
   }
 
   public Optional<LeaderCache.Known> known(Id id) {
-    Optional<LeaderCache.Known> followed = server.known(id);
+    Optional<LeaderCache.Known> followed = isMember ? server().known(id) : Optional.empty();
     return followed.isPresent() ? followed : leaders.find(id).filter(this::isWorthAsking);
   }
 
@@ -191,7 +206,7 @@ public final class OperationClient {
   /** Returns a lower bound of the applied index of an id's arc. */
   public long applied(Id id) {
     long remembered = leaders.find(id).map(LeaderCache.Known::applied).orElse(0L);
-    return Math.max(server.applied(id), remembered);
+    return isMember ? Math.max(server().applied(id), remembered) : remembered;
   }
 
   /** Sends one attempt of a request to another node. */
@@ -207,21 +222,29 @@ public final class OperationClient {
             sender.send(leader, type.cast(request), deadline, done));
   }
 
+  /** {@code patience} multiplies the timeout of the attempt. */
   void sendAttempt(
-      Peer leader, ClientMessage request, long deadline, Consumer<Result<Message>> done) {
+      Peer leader,
+      ClientMessage request,
+      long deadline,
+      int patience,
+      Consumer<Result<Message>> done) {
     Sender<ClientMessage> sender = senders.get(request.getClass());
     if (sender != null) {
       sender.send(leader, request, deadline, done);
     } else {
-      Duration perTry = request.isLongPoll() ? LONG_POLL_ATTEMPT_TIMEOUT : ATTEMPT_TIMEOUT;
-      node.routing.ask(leader, request, attemptOptions(deadline, perTry), done);
+      AskOptions options =
+          request.isLongPoll()
+              ? attemptOptions(deadline, LONG_POLL_ATTEMPT_TIMEOUT).asLongPoll()
+              : attemptOptions(deadline, ATTEMPT_TIMEOUT.multipliedBy(patience));
+      node.routing.ask(leader, request, options, done);
     }
   }
 
   /** Sends one attempt to a node, possibly this one. */
   public void send(
       Peer peer, ClientMessage request, long deadline, Consumer<Result<Message>> done) {
-    if (node.isSelf(peer)) {
+    if (isMember && server().node.isSelf(peer)) {
       local.send(request, reply -> done.accept(Result.ok(reply)));
     } else {
       node.routing.ask(peer, request, attemptOptions(deadline), done);

@@ -31,22 +31,24 @@ public final class RingTransactions implements Transactions {
 
   private final OperationClient client;
   private final IntentRequests requests;
-  private final KnownIntents intents;
+
   private final Tickets tickets = new Tickets();
-  private final IntentRecovery recovery;
+
   private final List<Runnable> whenDrained = new ArrayList<>();
+  private Optional<IntentRecovery> recovery = Optional.empty();
   private int commits;
 
   public RingTransactions(OperationClient client, RecordWrites writes) {
     this.client = client;
-    this.intents = new KnownIntents(client.node.world);
+
     this.requests = new IntentRequests(client, writes);
-    this.recovery = new IntentRecovery(client.node, client.server.groups, intents, requests);
   }
 
   /** Registers the leader and the requests, after those of records. */
   public void register(RecordServer records) {
-    OperationServer server = client.server;
+    OperationServer server = client.server();
+    KnownIntents intents = new KnownIntents(client.node.world);
+    recovery = Optional.of(new IntentRecovery(server.node, server.groups, intents, requests));
     records.onIntent(intents::note);
     server.groups.subjects.addDuty(leader -> new TransactionLeader(leader, intents, tickets));
     server.onLeader(
@@ -186,16 +188,16 @@ public final class RingTransactions implements Transactions {
    * Starts to recover the overdue intents of the arcs that this node leads. Called twice a second.
    */
   public void recoverOverdue() {
-    recovery.check();
+    recovery.ifPresent(IntentRecovery::check);
   }
 
   @Override
   public long recovered() {
-    return recovery.recovered();
+    return recovery.isPresent() ? recovery.get().recovered() : 0;
   }
 
   @Override
   public List<StuckIntent> stuckIntents() {
-    return recovery.stuck();
+    return recovery.isPresent() ? recovery.get().stuck() : List.of();
   }
 }

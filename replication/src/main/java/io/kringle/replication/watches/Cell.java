@@ -17,18 +17,25 @@ public record Cell(int depth, int number) implements Message {
   /** Deep enough for millions of nodes. */
   public static final int MAX_DEPTH = 12;
 
+  /** A cell of this depth is no part of the tree, but a {@linkplain Hubs hub}. */
+  static final int HUB_DEPTH = MAX_DEPTH + 1;
+
   public static final Cell ROOT = new Cell(0, 0);
 
   private static final int BITS = 2;
 
   public Cell {
-    Ranges.within("a depth", depth, 0, MAX_DEPTH);
+    Ranges.within("a depth", depth, 0, HUB_DEPTH);
     Ranges.notNegative("a cell", number);
   }
 
   /** Returns the cell of this depth that contains an id. */
   public static Cell of(Id id, int depth) {
     return new Cell(depth, depth == 0 ? 0 : id.bits(0, BITS * depth));
+  }
+
+  boolean isHub() {
+    return depth == HUB_DEPTH;
   }
 
   public Arc arc() {

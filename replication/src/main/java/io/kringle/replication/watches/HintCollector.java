@@ -41,7 +41,7 @@ record HintCollector(OperationClient client) {
     Cell cell = request.cell();
     Duration timeout = Duration.ofMillis(Math.min(request.timeoutMillis(), TIMEOUT.toMillis()));
     Consumer<List<Report>> join = parts -> done.accept(joined(cell.arc(), parts));
-    if (cell.depth() == Cell.MAX_DEPTH || timeout.compareTo(MIN_TIMEOUT) < 0 || isSmall(cell)) {
+    if (cell.depth() >= Cell.MAX_DEPTH || timeout.compareTo(MIN_TIMEOUT) < 0 || isSmall(cell)) {
       long deadline = client.node.deadline(timeout);
       ArcWalk.<Report>over(
           client,
@@ -70,7 +70,11 @@ record HintCollector(OperationClient client) {
     client.node.routing.ask(
         child.centre(),
         new Collect(
-            child, request.prefixes(), request.isSurvey(), timeout.minus(MARGIN).toMillis()),
+            child,
+            request.prefixes(),
+            request.directories(),
+            request.isSurvey(),
+            timeout.minus(MARGIN).toMillis()),
         AskOptions.within(timeout),
         result ->
             done.accept(
@@ -84,7 +88,12 @@ record HintCollector(OperationClient client) {
       Collect request, Arc range, long deadline, Consumer<Result<Piece<Report>>> done) {
     client.execute(
         range.from(),
-        new CollectArc(range.from(), request.cell(), request.prefixes(), request.isSurvey()),
+        new CollectArc(
+            range.from(),
+            request.cell(),
+            request.prefixes(),
+            request.directories(),
+            request.isSurvey()),
         deadline,
         result ->
             done.accept(
@@ -100,16 +109,21 @@ record HintCollector(OperationClient client) {
     return new Report(0, List.of(), List.of(), List.of(arc));
   }
 
-  /** A report that would not fit a message says that anything may have changed. */
+  /** Joins the reports on the parts of a range. */
   private static Report joined(Arc range, List<Report> parts) {
     List<Hint> hints = parts.stream().flatMap(part -> part.hints().stream()).distinct().toList();
     List<Gap> gaps = parts.stream().flatMap(part -> part.gaps().stream()).toList();
     List<Arc> silent = parts.stream().flatMap(part -> part.silent().stream()).toList();
+    return limited(range, new Report(0, hints, gaps, silent));
+  }
+
+  /** A report that would not fit a message says that anything may have changed. */
+  static Report limited(Arc range, Report report) {
     long bytes =
-        hints.stream().mapToLong(Hint::maxBytes).sum()
-            + (long) GAP_BYTES * (gaps.size() + silent.size());
+        report.hints().stream().mapToLong(Hint::maxBytes).sum()
+            + (long) GAP_BYTES * (report.gaps().size() + report.silent().size());
     return bytes <= MAX_REPORT_BYTES
-        ? new Report(0, hints, gaps, silent)
-        : new Report(0, List.of(), List.of(new Gap(range, 0)), List.of());
+        ? report
+        : new Report(report.ageMillis(), List.of(), List.of(new Gap(range, 0)), List.of());
   }
 }

@@ -11,6 +11,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
+import io.kringle.routing.SentOnce;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,11 +44,17 @@ public sealed interface HintMessage extends ClientMessage {
    *
    * @param relay empty for the relay with which a member serves its clients
    * @param subscriber the relay that asks; empty for the sender's own watches
+   * @param directories those for which the report may leave out the hints that their hubs have
    */
-  record Subscribe(Optional<Cell> relay, Optional<Cell> subscriber, List<String> prefixes)
+  record Subscribe(
+      Optional<Cell> relay,
+      Optional<Cell> subscriber,
+      List<String> prefixes,
+      List<String> directories)
       implements HintMessage {
     public Subscribe {
       prefixes = checked(prefixes);
+      directories = checked(directories);
     }
   }
 
@@ -66,10 +73,16 @@ public sealed interface HintMessage extends ClientMessage {
    *
    * @param isSurvey whether it answers a {@link Survey} of each prefix, instead of listing changes
    */
-  record Collect(Cell cell, List<String> prefixes, boolean isSurvey, long timeoutMillis)
+  record Collect(
+      Cell cell,
+      List<String> prefixes,
+      List<String> directories,
+      boolean isSurvey,
+      long timeoutMillis)
       implements HintMessage {
     public Collect {
       prefixes = checked(prefixes, isSurvey);
+      directories = checked(directories);
       Ranges.millis("timeoutMillis", timeoutMillis);
     }
   }
@@ -78,10 +91,12 @@ public sealed interface HintMessage extends ClientMessage {
    * Asks the leader of an id for an {@link ArcReport}. Except in a survey, the leader then pushes
    * further hints to the cell.
    */
-  record CollectArc(Id at, Cell cell, List<String> prefixes, boolean isSurvey)
+  record CollectArc(
+      Id at, Cell cell, List<String> prefixes, List<String> directories, boolean isSurvey)
       implements HintMessage {
     public CollectArc {
       prefixes = checked(prefixes, isSurvey);
+      directories = checked(directories);
     }
   }
 
@@ -115,26 +130,30 @@ public sealed interface HintMessage extends ClientMessage {
   /** The report of a confirmed leader on its whole arc. */
   record ArcReport(Arc arc, Report report) implements HintMessage, Reply {}
 
-  /** Pushes hints to a cell, on their way to the root. */
+  /** Pushes hints to a hub, or to a cell on their way to the root. */
   record Raise(Cell cell, List<Hint> hints) implements HintMessage {
     public Raise {
       hints = Ranges.atMost("hints", MAX_PUSHED, hints);
     }
   }
 
-  /** Pushes hints to the {@code subscriber} of a {@link Subscribe}. */
-  record Notify(Optional<Cell> subscriber, List<Hint> hints) implements HintMessage {
+  /** Pushes hints to the {@code subscriber} of a {@link Subscribe}; has no response. */
+  record Notify(Optional<Cell> subscriber, List<Hint> hints) implements HintMessage, SentOnce {
     public Notify {
       hints = Ranges.atMost("hints", MAX_PUSHED, hints);
     }
   }
 
-  /** The response to a push. */
+  /** The response to a {@link Raise}. From a hub, it promises to report the hints. */
   record Noted() implements HintMessage, Reply {}
+
+  /** The response of a hub that takes no further subscriber, which then uses the tree. */
+  record Crowded() implements HintMessage, Reply {}
 
   /** Registers the type numbers of these messages, and what a client needs to send them. */
   static void register(Schema schema) {
     schema
+        .addCarried(459, Crowded.class)
         .addCarried(530, Cell.class)
         .addCarried(531, Hint.class)
         .addCarried(532, Subscribe.class)
@@ -150,15 +169,17 @@ public sealed interface HintMessage extends ClientMessage {
         .addCarried(542, Survey.class);
     schema
         .allowFromClients(Subscribe.class, HintMessage::subscribe)
-        .allowFromClients(Survey.class, survey -> RecordPermissions.read(survey.prefix()))
-        .allowFromAllClients(Noted.class);
+        .allowFromClients(Survey.class, survey -> RecordPermissions.read(survey.prefix()));
   }
 
   /** Hints reveal keys, and a client takes no part in the tree. */
   private static Requirement subscribe(Subscribe request) {
     return Requirement.rule(
             "for its own watches",
-            sender -> request.relay().isEmpty() && request.subscriber().isEmpty())
+            sender ->
+                request.relay().map(Cell::isHub).orElse(true)
+                    && request.subscriber().isEmpty()
+                    && request.directories().isEmpty())
         .and(Requirement.role(READ))
         .and(Requirement.each(request.prefixes(), RecordPermissions::read));
   }

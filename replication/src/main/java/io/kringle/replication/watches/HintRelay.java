@@ -9,9 +9,7 @@ import io.kringle.replication.watches.HintMessage.Notify;
 import io.kringle.replication.watches.HintMessage.Report;
 import io.kringle.replication.watches.HintMessage.Subscribe;
 import io.kringle.ring.Peer;
-import io.kringle.routing.AskOptions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +38,7 @@ final class HintRelay {
   private static final Duration MIN_INTERVAL = Duration.ofMillis(200);
 
   private static final Duration LIFETIME = Duration.ofSeconds(10);
-  private static final AskOptions PUSH = AskOptions.within(Duration.ofSeconds(1));
+
   private static final int MAX_BYTES = 16 << 20;
   private static final int SUBSCRIPTION_BYTES = 512;
   private static final int PREFIX_BYTES = 80;
@@ -52,8 +50,8 @@ final class HintRelay {
   private final Map<Subscriber, Subscription> subscriptions = new LinkedHashMap<>();
   private Optional<TimedReport> latest = Optional.empty();
 
-  /** The prefixes of the latest report. */
-  private Interest covered = new Interest(List.of());
+  /** What the latest report was collected for. */
+  private HintDemand covered = HintDemand.NONE;
 
   private long bytes;
   private long nextFetchAt;
@@ -61,14 +59,14 @@ final class HintRelay {
 
   /** Fetches a report; calls {@code done} once, in a later step. */
   interface Source {
-    void fetch(List<String> prefixes, Consumer<Optional<TimedReport>> done);
+    void fetch(HintDemand demand, Consumer<Optional<TimedReport>> done);
   }
 
   private record Subscriber(Peer peer, Optional<Cell> cell) {}
 
   private static final class Subscription {
     final HintQueue queue;
-    Interest interest = new Interest(List.of());
+    HintDemand demand = HintDemand.NONE;
     boolean isClient;
     boolean seesInternalKeys;
     long bytes;
@@ -82,8 +80,8 @@ final class HintRelay {
     List<Hint> select(List<Hint> hints) {
       Stream<Hint> wanted =
           hints.stream()
-              .filter(hint -> interest.wants(hint) && (seesInternalKeys || !hint.isInternal()));
-      return (isClient ? wanted.map(interest::narrowed) : wanted).toList();
+              .filter(hint -> demand.wants(hint) && (seesInternalKeys || !hint.isInternal()));
+      return (isClient ? wanted.map(demand.keys()::narrowed) : wanted).toList();
     }
 
     void reply(ClientMessage.Reply reply) {
@@ -101,20 +99,27 @@ final class HintRelay {
     this.nextFetchAt = node.world.now();
   }
 
+  /** Whether a peer's own watches are subscribed, or fewer than {@code max} subscribers are. */
+  boolean hasRoomFor(Peer peer, int max) {
+    return subscriptions.size() < max
+        || subscriptions.containsKey(new Subscriber(peer, Optional.empty()));
+  }
+
   void subscribe(Peer peer, Subscribe request, Consumer<ClientMessage.Reply> done) {
     Subscriber subscriber = new Subscriber(peer, request.subscriber());
     Subscription subscription = subscriptions.computeIfAbsent(subscriber, this::newSubscription);
     subscription.reply(new ClientMessage.Busy());
     bytes -= subscription.bytes;
     subscription.bytes = SUBSCRIPTION_BYTES;
-    request.prefixes().forEach(text -> subscription.bytes += PREFIX_BYTES + 2L * text.length());
+    Stream.concat(request.prefixes().stream(), request.directories().stream())
+        .forEach(text -> subscription.bytes += PREFIX_BYTES + 2L * text.length());
     if (bytes + subscription.bytes > MAX_BYTES) {
       subscriptions.remove(subscriber);
       done.accept(new ClientMessage.Busy());
       return;
     }
     bytes += subscription.bytes;
-    subscription.interest = new Interest(request.prefixes());
+    subscription.demand = HintDemand.of(request.prefixes(), request.directories());
     subscription.isClient = peer.isClient();
     subscription.seesInternalKeys =
         !peer.isClient()
@@ -132,7 +137,7 @@ final class HintRelay {
         new HintQueue(
             node.world,
             UnaryOperator.identity(),
-            hints -> node.routing.ask(to.peer(), new Notify(to.cell(), hints), PUSH, any -> {})));
+            hints -> node.routing.tell(to.peer(), new Notify(to.cell(), hints))));
   }
 
   private boolean isRecent(TimedReport report) {
@@ -142,7 +147,7 @@ final class HintRelay {
   }
 
   private void answer(Subscription subscription, TimedReport timed) {
-    if (subscription.waiting.isPresent() && covered.covers(subscription.interest)) {
+    if (subscription.waiting.isPresent() && covered.covers(subscription.demand)) {
       Report report = timed.report();
       long age = subscription.askedAt - timed.asOf();
       subscription.reply(
@@ -161,18 +166,18 @@ final class HintRelay {
   }
 
   private void fetch() {
-    List<String> prefixes = new ArrayList<>();
-    subscriptions.values().forEach(each -> prefixes.addAll(each.interest.prefixes()));
-    Interest interest = new Interest(prefixes).coarsened(maxPrefixes);
+    HintDemand demand =
+        HintDemand.union(
+            subscriptions.values().stream().map(each -> each.demand).toList(), maxPrefixes);
     isFetching = true;
     nextFetchAt = node.world.now() + MIN_INTERVAL.toNanos();
-    source.fetch(interest.prefixes(), report -> fetched(interest, report));
+    source.fetch(demand, report -> fetched(demand, report));
   }
 
-  private void fetched(Interest interest, Optional<TimedReport> report) {
+  private void fetched(HintDemand demand, Optional<TimedReport> report) {
     isFetching = false;
     latest = report;
-    covered = interest;
+    covered = demand;
     for (Subscription each : subscriptions.values()) {
       report.ifPresentOrElse(
           timed -> answer(each, timed), () -> each.reply(new ClientMessage.Busy()));

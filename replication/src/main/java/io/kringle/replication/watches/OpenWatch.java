@@ -8,7 +8,7 @@ import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
-import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.context.RequestContext;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.requests.ArcWalk;
 import io.kringle.replication.requests.OperationClient;
@@ -32,7 +32,7 @@ import java.util.function.Predicate;
  * Watches a key or prefix for a local caller: polls the leaders of the key ranges (arcs), and
  * delivers the changes. The log indexes are kept here, so any leader can answer the next poll.
  *
- * <p>A range is polled after a hint, and again until a long poll returns nothing. It then rests as
+ * <p>A range is polled after a hint, and again while its changes are frequent. It then rests as
  * long as the {@link HintTree} reports on it, and is otherwise polled all the time; in a large
  * ring, in turn with the other such ranges.
  *
@@ -57,7 +57,7 @@ final class OpenWatch implements Watch {
   /** The assumed heap around one change. */
   private static final int CHANGE_BYTES = 128;
 
-  private final ReplicationContext node;
+  private final RequestContext node;
   private final OperationClient client;
   private final WatchMemory memory;
   private final WatchTarget what;
@@ -222,8 +222,8 @@ final class OpenWatch implements Watch {
         : ranges.overlapping(hint.arc());
   }
 
-  /** Polls the ranges that may have changed, and confirms the others. */
-  void onReport(TimedReport report) {
+  /** Polls the ranges that may have changed, and confirms the others; returns whether any has. */
+  boolean onReport(TimedReport report) {
     boolean isLarge = isRingLarge();
     if (isLarge) {
       ranges.isolateUnproven(report);
@@ -245,6 +245,7 @@ final class OpenWatch implements Watch {
     }
     hinted.stream().filter(WatchRange::isHinted).forEach(this::wake);
     wakeInTurn(WatchRange::isHinted);
+    return !hinted.isEmpty();
   }
 
   void pollUnreported() {
@@ -337,10 +338,9 @@ final class OpenWatch implements Watch {
     memory.release(reserved);
   }
 
-  /** A change is often followed by more, which a long poll delivers sooner than a hint. */
+  /** A long poll delivers the changes of a busy range sooner than hints do. */
   private void proceed(WatchRange range, Sent sent, WatchReply reply) {
-    boolean hasChanged = sent.isHeld() && !reply.changes().isEmpty();
-    if (!reply.all() || hasChanged || range.isHinted()) {
+    if (!reply.all() || (sent.isHeld() && range.isBusy()) || range.isHinted()) {
       poll(range);
     } else if (range.isReportedSince(node.world.clock() - MAX_UNREPORTED.toNanos())) {
       range.isPolling = false;

@@ -63,7 +63,7 @@ final class Surveyor {
       List<String> prefixes = waiting.keySet().stream().limit(MAX_PREFIXES).toList();
       prefixes.forEach(prefix -> round.put(prefix, waiting.remove(prefix)));
       collector.collect(
-          new Collect(Cell.ROOT, prefixes, true, HintCollector.TIMEOUT.toMillis()),
+          new Collect(Cell.ROOT, prefixes, List.of(), true, HintCollector.TIMEOUT.toMillis()),
           report -> answer(round, report));
     }
   }

@@ -37,7 +37,7 @@ final class WatchLeader implements LeaderDuty {
     Id sender = leader.replica.node.callers.sender();
     ReadQueue.Read poll = leader.unlessClosed(reply -> watches.handle(sender, request, reply));
     Reads rows = from -> watches.dryRun(from, request);
-    Runnable start = () -> leader.readIndex(poll, done);
+    Runnable start = () -> leader.confirmArrival(poll, done);
     if (request.exact()) {
       leader.inOrder(request.at(), request.text().length(), rows, start, done);
     } else {
@@ -53,7 +53,7 @@ final class WatchLeader implements LeaderDuty {
       leader.inAnyOrder(
           bytes, from -> survey(request, from), () -> leader.readIndex(read, done), done);
     } else {
-      leader.readIndex(
+      leader.confirmArrival(
           leader.unlessClosed(reply -> hints.report(request, leader.leadership.ownStart(), reply)),
           done);
     }
@@ -63,6 +63,11 @@ final class WatchLeader implements LeaderDuty {
   public void replied(List<DecodedRow> changed) {
     watches.applied(changed);
     hints.applied(changed);
+  }
+
+  @Override
+  public void reset() {
+    hints.reset();
   }
 
   @Override

@@ -18,6 +18,8 @@ import java.util.concurrent.TimeUnit;
  * both are at their start.
  */
 final class WatchRange {
+  private static final long BUSY_INTERVAL_NANOS = WatchHub.HOLD.toNanos();
+
   private final Id from;
   private Id to;
   private long index;
@@ -38,6 +40,12 @@ final class WatchRange {
 
   /** Whether a change was received, which only the index keeps from being sent again. */
   private boolean hasChanges;
+
+  /** When the latest poll that brought a change was sent. */
+  private long changedAt;
+
+  /** Whether the latest poll brought a change soon after another, so that more are likely. */
+  private boolean isBusy;
 
   /** Whether a poll is in flight or waits to be sent. */
   boolean isPolling;
@@ -78,7 +86,10 @@ final class WatchRange {
   Optional<WatchRange> took(WatchMessage.WatchReply reply, long sentAt) {
     Optional<WatchRange> rest =
         reply.arcEnd().equals(to) ? Optional.empty() : Optional.of(cut(reply.arcEnd()));
-    hasChanges |= !reply.changes().isEmpty();
+    boolean hasChanged = !reply.changes().isEmpty();
+    isBusy = hasChanged && hasChanges && sentAt - changedAt <= BUSY_INTERVAL_NANOS;
+    changedAt = hasChanged ? sentAt : changedAt;
+    hasChanges |= hasChanged;
     if (reply.reset()) {
       index = 0;
       target = 0;
@@ -114,6 +125,7 @@ final class WatchRange {
     rest.completeAt = completeAt;
     rest.reportedAt = reportedAt;
     rest.hasChanges = hasChanges;
+    rest.changedAt = changedAt;
     to = at;
     return rest;
   }
@@ -140,6 +152,10 @@ final class WatchRange {
   /** Notes that a watched key may have changed at an index. */
   void hint(long changed) {
     hinted = Math.max(hinted, changed);
+  }
+
+  boolean isBusy() {
+    return isBusy;
   }
 
   /** Whether a hint calls for a poll. */

@@ -8,6 +8,7 @@ import io.kringle.common.Result;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.arcs.transfer.SnapshotTransfers;
 import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.context.RequestContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.stored.Configuration;
@@ -21,6 +22,7 @@ import io.kringle.routing.AskOptions;
 import io.kringle.routing.DeliveryHandler;
 import io.kringle.routing.ForwardHook;
 import io.kringle.routing.Routing;
+import io.kringle.routing.SentOnce;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,16 +44,18 @@ class ConfigurationLookupTest {
   private final Map<Id, Message> answers = new TreeMap<>();
   private final ReplicationContext node =
       new ReplicationContext(
-          fixture.world,
-          fixture.codec,
-          fixture.ring,
-          new Answers(),
-          ReplicationConfig.DEFAULT,
+          new RequestContext(
+              fixture.world, fixture.codec, fixture.ring, new Answers(), ReplicationConfig.DEFAULT),
           new Disk().open(fixture.world),
           fixture);
 
   /** Nodes without an answer of their own say that they have no replica. */
   private final class Answers implements Routing {
+    @Override
+    public void tell(Peer peer, SentOnce message) {
+      throw new UnsupportedOperationException();
+    }
+
     @Override
     public void ask(Id key, Message request, AskOptions options, Consumer<Result<Message>> done) {
       Message nothing = ClientMessage.NotLeader.UNKNOWN;

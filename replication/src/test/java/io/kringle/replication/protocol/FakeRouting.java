@@ -16,6 +16,7 @@ import io.kringle.routing.DeliveryHandler;
 import io.kringle.routing.ForwardHook;
 import io.kringle.routing.Responder;
 import io.kringle.routing.Routing;
+import io.kringle.routing.SentOnce;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -104,7 +105,7 @@ public final class FakeRouting implements Routing {
     }
   }
 
-  void received(Peer from, Message message) {
+  public void received(Peer from, Message message) {
     if (message instanceof Reply reply) {
       finish(
           reply.number(),
@@ -147,6 +148,11 @@ public final class FakeRouting implements Routing {
     } else {
       world.send(to, reply);
     }
+  }
+
+  @Override
+  public void tell(Peer peer, SentOnce message) {
+    ask(peer, message, AskOptions.DEFAULT, result -> {});
   }
 
   @Override

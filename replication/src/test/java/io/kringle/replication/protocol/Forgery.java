@@ -176,7 +176,8 @@ enum Forgery {
           false,
           false,
           false,
-          WritePressure.NONE);
+          WritePressure.NONE,
+          false);
     }
   },
   STANDING {

@@ -184,7 +184,8 @@ final class HealingTest {
     before.replica.damaged(before.replica.range());
     cluster.heal();
     assertThat(cluster.settles(Duration.ofSeconds(90))).as(cluster::describe).isTrue();
-    cluster.run(AUDITS.multipliedBy(3));
+    // Audits find the other corrupt records, which took up to 13 rounds with other seeds.
+    cluster.run(AUDITS.multipliedBy(15));
     assertMended();
   }
 

@@ -117,7 +117,13 @@ final class MessagesTest {
         .forEach(
             type -> assertThat(schema.types().values()).contains(type.asSubclass(Record.class)));
     assertThat(schema.types().keySet())
-        .allMatch(n -> n >= 100 && n < 200 || n >= 300 && n < 350 || n >= 500 && n < 550);
+        .allMatch(
+            n ->
+                n >= 100 && n < 200
+                    || n >= 300 && n < 350
+                    || n == 459
+                    || n == 460
+                    || n >= 500 && n < 550);
   }
 
   @Test

@@ -77,7 +77,8 @@ class RollCallTest {
         };
     long end = cluster.simulation.now() + LONG.toNanos();
     while (third.up && cluster.simulation.now() < end) {
-      assertThat(leading.put(key, "it is heard all the time").isOk()).isTrue();
+      // The roll call may come during a write, which then lacks a majority.
+      assertThat(leading.put(key, "it is heard all the time").isOk() || !third.up).isTrue();
       cluster.run(Duration.ofMillis(50));
     }
     assertThat(third.up).as("it was never asked").isFalse();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** What is sent for an operation in a quiet group of three, until its caller is answered. */
 final class RoundTripTest {
-  private static final Duration QUIET = Duration.ofSeconds(5);
+  private static final Duration QUIET = Duration.ofSeconds(7);
   private static final String KEY = "k";
 
   private final Cluster cluster = new Cluster(3);
@@ -158,5 +158,30 @@ final class RoundTripTest {
     assertThat(count(LogMessage.Append.class)).isEqualTo(4);
     assertThat(count(LogMessage.AppendReply.class)).isEqualTo(4);
     assertThat(sent).hasSize(8);
+  }
+
+  private void writeTwice() {
+    expectWritten(leader.put(KEY, "third"), 3);
+    cluster.run(Duration.ofSeconds(1));
+    sent.clear();
+    expectWritten(leader.put(KEY, "fourth"), 4);
+    cluster.run(Duration.ofSeconds(1));
+  }
+
+  @Test
+  void followersOfAnActiveArcLearnCommitIndexWithoutReplying() {
+    writeTwice();
+    assertThat(count(LogMessage.CommitNotice.class)).isEqualTo(2);
+    assertThat(sent).hasSize(6);
+    assertThat(cluster.replicasAgree()).isTrue();
+  }
+
+  @Test
+  void anAppendMakesUpForALostCommitNotice() {
+    cluster.lost = LogMessage.CommitNotice.class::isInstance;
+    writeTwice();
+    assertThat(cluster.replicasAgree()).isFalse();
+    cluster.run(QUIET);
+    assertThat(cluster.replicasAgree()).isTrue();
   }
 }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -82,7 +83,8 @@ final class LeadershipTest {
             leased,
             false,
             false,
-            WritePressure.NONE));
+            WritePressure.NONE,
+            false));
   }
 
   /** A round begins now, and one member grants the lease in its answer. */
@@ -132,7 +134,8 @@ final class LeadershipTest {
             false,
             false,
             false,
-            WritePressure.NONE));
+            WritePressure.NONE,
+            false));
 
     assertThat(here.replica.applied()).isEqualTo(last);
   }
@@ -212,14 +215,14 @@ final class LeadershipTest {
   void usingLeaseRenewsItOnlyAfterHalfItsDuration() {
     lease();
     here.world.run(Duration.ofMillis(40));
-    here.world.take(LogMessage.Append.class, B);
+    here.world.take(LogMessage.Append.class, A);
     leadership.lease.use();
     here.world.run(Duration.ZERO);
-    assertThat(here.world.take(LogMessage.Append.class, B)).as("a young one").isEmpty();
+    assertThat(here.world.take(LogMessage.Append.class, A)).as("a young one").isEmpty();
     here.world.run(Duration.ofMillis(10));
     leadership.lease.use();
     here.world.run(Duration.ZERO);
-    assertThat(here.world.take(LogMessage.Append.class, B))
+    assertThat(here.world.take(LogMessage.Append.class, A))
         .singleElement()
         .satisfies(append -> assertThat(append.lease()).isEqualTo(100));
   }
@@ -252,7 +255,8 @@ final class LeadershipTest {
             true,
             false,
             false,
-            WritePressure.NONE));
+            WritePressure.NONE,
+            false));
     here.world.run(Duration.ZERO);
     assertThat(here.world.take(ElectionMessage.TimeoutNow.class, A)).isNotEmpty();
     assertThat(leadership.lease.isHeld()).isFalse();
@@ -275,6 +279,92 @@ final class LeadershipTest {
     here.world.run(Duration.ofMillis(10));
     entriesFor(first);
     entriesFor(second);
+  }
+
+  private void read(Consumer<ClientMessage.Reply> done) {
+    leadership.reads.add(reply -> reply.accept(new ClientMessage.Busy()), 3, done);
+    here.replica.touch();
+    here.world.run(Duration.ZERO);
+  }
+
+  private int appendsFor(Peer member) {
+    return here.world.take(LogMessage.Append.class, member).size();
+  }
+
+  @Test
+  void sendsARoundToTheFastestFollowerOnly() {
+    settle(A, B);
+    List<ClientMessage.Reply> answers = new ArrayList<>();
+    read(answers::add);
+    accept(A, 3, 1);
+    here.world.run(Duration.ofMillis(100));
+
+    assertThat(answers).hasSize(1);
+    assertThat(appendsFor(A)).isEqualTo(1);
+    assertThat(appendsFor(B)).isZero();
+  }
+
+  @Test
+  void sendsALateRoundToTheOtherFollowerAndPrefersItFromThenOn() {
+    settle(A, B);
+    List<ClientMessage.Reply> answers = new ArrayList<>();
+    read(answers::add);
+    here.world.run(Duration.ofMillis(5));
+    assertThat(appendsFor(B)).isEqualTo(1);
+    answer(B, 3, 1, true);
+    assertThat(answers).hasSize(1);
+
+    read(answers::add);
+    assertThat(appendsFor(B)).isEqualTo(1);
+  }
+
+  @Test
+  void aReadThatArrivesDuringARoundWaitsForItsLease() {
+    settle(A, B);
+    List<ClientMessage.Reply> answers = new ArrayList<>();
+    read(answers::add);
+    read(answers::add);
+    answer(A, 3, 1, true);
+    here.world.run(Duration.ZERO);
+
+    assertThat(answers).hasSize(2);
+    assertThat(appendsFor(A)).isEqualTo(1);
+  }
+
+  @Test
+  void aReadGetsItsOwnRoundIfTheRoundBeforeItBringsNoLease() {
+    settle(A, B);
+    List<ClientMessage.Reply> answers = new ArrayList<>();
+    read(answers::add);
+    read(answers::add);
+    accept(A, 3, 1);
+    here.world.run(Duration.ZERO);
+    assertThat(answers).hasSize(1);
+
+    accept(A, 3, 2);
+    assertThat(answers).hasSize(2);
+  }
+
+  @Test
+  void onlyAnEntryOrRoundThatBeganLaterConfirmsAMoment() {
+    settle(A, B);
+    here.replica.append(new Entry.Noop(2));
+    read(reply -> {});
+    Confirmations.Mark moment = leadership.confirmations.mark();
+    here.save();
+    accept(A, 4, 1);
+    assertThat(here.replica.commit()).isEqualTo(4);
+    assertThat(leadership.confirmations.hasLedAt(moment, 0)).isFalse();
+
+    here.replica.append(new Entry.Noop(2));
+    here.save();
+    accept(A, 5, 1);
+    assertThat(leadership.confirmations.hasLedAt(moment, 0)).isTrue();
+
+    here.world.run(Duration.ofSeconds(1));
+    Confirmations.Mark later = leadership.confirmations.mark();
+    assertThat(leadership.confirmations.hasLedAt(later, 900)).isFalse();
+    assertThat(leadership.confirmations.hasLedAt(later, 1_100)).isTrue();
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.context.ManualWorld;
 import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.context.RequestContext;
 import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
@@ -70,11 +71,12 @@ public final class ReplicaFixture
     this.ring = new FakeRing(voters.get(0));
     this.node =
         new ReplicationContext(
-            world,
-            codec,
-            ring,
-            new FakeRouting(world, codec, ring, id -> voters.get(0)),
-            ReplicationConfig.DEFAULT,
+            new RequestContext(
+                world,
+                codec,
+                ring,
+                new FakeRouting(world, codec, ring, id -> voters.get(0)),
+                ReplicationConfig.DEFAULT),
             disk.open(world),
             this);
     this.replica =

@@ -45,6 +45,11 @@ final class ReplicatorTest {
     private int repetitions;
 
     @Override
+    public boolean isOffering() {
+      return false;
+    }
+
+    @Override
     public void begin() {
       begun = true;
     }
@@ -115,7 +120,8 @@ final class ReplicatorTest {
             false,
             false,
             !hasSpace,
-            WritePressure.NONE));
+            WritePressure.NONE,
+            false));
   }
 
   @Test

@@ -40,6 +40,8 @@ final class BatchTest {
   private Cluster settled(int nodes) {
     Cluster cluster = new Cluster(nodes);
     cluster.grow(nodes);
+    // Long enough for the merges that follow the joins.
+    cluster.run(Duration.ofSeconds(10));
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
     return cluster;
   }

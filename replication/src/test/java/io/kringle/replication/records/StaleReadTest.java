@@ -37,6 +37,7 @@ class StaleReadTest {
   void staleReadSucceedsWithOneOfThreeReplicas() {
     Cluster cluster = new Cluster(2);
     cluster.grow(3);
+    assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
     cluster.node(0).put("a", "one");
     cluster.run(Duration.ofSeconds(1));
     cluster.node(0).kill();

@@ -7,6 +7,7 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -48,5 +49,16 @@ class LeaderCacheTest {
     cache.advance(STARTS.get(5), 7);
 
     assertThat(missing(LeaderCache.CAPACITY)).isEmpty();
+  }
+
+  @Test
+  void onlyTheFirstRefusalOfAFormerLeaderCallsForALookup() {
+    Peer successor = new Peer(Id.ZERO, new Endpoint("host", 2), 1);
+    remember(0);
+    assertThat(cache.redirect(STARTS.get(0), LEADER, Optional.of(successor))).isFalse();
+    assertThat(cache.redirect(STARTS.get(0), LEADER, Optional.empty())).isTrue();
+    assertThat(cache.find(STARTS.get(0)).map(LeaderCache.Known::leader)).contains(successor);
+    assertThat(cache.redirect(STARTS.get(0), successor, Optional.empty())).isFalse();
+    assertThat(cache.find(STARTS.get(0))).isEmpty();
   }
 }

@@ -6,7 +6,6 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.FakeRouting;
-import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -211,7 +210,7 @@ final class HintTreeTest {
 
   @Test
   void aNodeThatDistrustsRelaysAsksOnlyLeaders() {
-    cluster.assembled = Replication::distrustRelays;
+    cluster.assembled = replication -> replication.subjects().distrustRelays();
     grow(3);
     resting(cluster.node(0), WatchTarget.prefix("a"));
     assertThat(sentDuring(RESTING))

@@ -113,6 +113,8 @@ final class WatchTest {
   @Test
   void watchCanOmitInitialStateAndValues() {
     grow(3);
+    // The merges that follow the joins would delay the change.
+    cluster.run(Duration.ofSeconds(5));
     cluster.node(0).put("a1", "v");
     WatchObserver observer =
         new WatchObserver(cluster.node(1), WatchTarget.prefix("a").changesOnly().withoutValues());
@@ -154,6 +156,7 @@ final class WatchTest {
     WatchObserver ofKey = new WatchObserver(cluster.node(0), WatchTarget.key("k"));
     WatchObserver ofAll = new WatchObserver(cluster.node(0), WatchTarget.prefix(""));
     cluster.run(SOON);
+    assertThat(cluster.settles(Duration.ofSeconds(60))).as("after a merge").isTrue();
     Cluster.Node leader = nodeOf(leaderOf("k").replica.node.self());
     Cluster.Node writer = cluster.live().stream().filter(node -> node != leader).toList().get(1);
     if (leader != cluster.node(0)) {

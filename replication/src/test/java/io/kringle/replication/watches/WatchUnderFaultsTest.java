@@ -72,6 +72,7 @@ final class WatchUnderFaultsTest {
     private final SplittableRandom random;
     private final int rarity;
     private final boolean isLarge;
+    private final boolean watchesAll;
     private final int keys;
     private final List<WatchObserver> observers = new ArrayList<>();
     private final Map<String, TreeMap<Long, Long>> acknowledged = new TreeMap<>();
@@ -82,6 +83,7 @@ final class WatchUnderFaultsTest {
 
     Run(long seed, int rarity, boolean isLarge) {
       this.isLarge = isLarge;
+      this.watchesAll = seed % 2 == 0;
       this.keys = isLarge ? LARGE_RING : KEYS;
       this.rarity = rarity;
       random = new SplittableRandom(seed * 31);
@@ -97,7 +99,7 @@ final class WatchUnderFaultsTest {
 
     private String key() {
       int number = random.nextInt(keys);
-      return (number % 2 == 0 ? "a" : "b") + number;
+      return (number % 2 == 0 ? "a/" : "b") + number;
     }
 
     private Cluster.Node watcher() {
@@ -110,19 +112,20 @@ final class WatchUnderFaultsTest {
 
     void run() {
       cluster.grow(isLarge ? LARGE_RING : 2 + random.nextInt(4));
-      cluster.run(Duration.ofSeconds(isLarge ? 30 : 3));
+      cluster.run(Duration.ofSeconds(isLarge || !watchesAll ? 30 : 3));
       if (isLarge) {
         watcherNumber = WatchObserver.nodeThatSkipsArcs(cluster).number;
-        observers.add(new WatchObserver(watcher(), WatchTarget.prefix("a").changesOnly()));
+        observers.add(new WatchObserver(watcher(), WatchTarget.prefix("a/").changesOnly()));
       }
       for (int i = 0; i < 4; i++) {
         write(random.nextInt(1_000) / rarity);
       }
-      for (String prefix : List.of("", "a", "b")) {
+      // A watch of all keys makes the tree repeat what the hubs have, and would hide their losses.
+      for (String prefix : watchesAll ? List.of("", "a", "b") : List.of("a/", "b")) {
         observers.add(new WatchObserver(watcher(), WatchTarget.prefix(prefix)));
       }
       for (int i = 0; i < KEYS; i++) {
-        String key = (i % 2 == 0 ? "a" : "b") + i;
+        String key = (i % 2 == 0 ? "a/" : "b") + i;
         observers.add(new WatchObserver(watcher(), WatchTarget.key(key)));
       }
       for (int i = 0; i < 12; i++) {
@@ -146,7 +149,7 @@ final class WatchUnderFaultsTest {
 
     private void compare() {
       for (int i = 0; i < keys; i++) {
-        String key = (i % 2 == 0 ? "a" : "b") + i;
+        String key = (i % 2 == 0 ? "a/" : "b") + i;
         Versioned now = watcher().get(key).fold(found -> found, failure -> null);
         assertThat(now).as("the last read of %s", key).isNotNull();
         for (WatchObserver observer : observers) {

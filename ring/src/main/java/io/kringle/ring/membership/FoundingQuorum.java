@@ -64,6 +64,10 @@ final class FoundingQuorum {
     return newRingId;
   }
 
+  List<Peer> voters() {
+    return waiting.voters();
+  }
+
   void waited() {
     hasWaited = true;
   }
@@ -86,11 +90,13 @@ final class FoundingQuorum {
             waiting.contactPoints().stream(), votes.candidate().map(Peer::endpoint).stream()));
   }
 
-  void onJoinRequest(Peer joiner) {
-    waiting.calledBy(joiner);
+  /** Returns whether the caller is new, and so worth asking before the next round. */
+  boolean onJoinRequest(Peer joiner) {
+    boolean isNew = waiting.calledBy(joiner);
     node.traffic.send(
         joiner,
         new AwaitingQuorum(expected, votes.ballot(newRingId), waiting.own(), waiting.known()));
+    return isNew;
   }
 
   void onWaiting(Peer from, AwaitingQuorum report) {

@@ -181,6 +181,9 @@ final class JoinAttempt {
       onIdReply(Optional.of(node.self.id()), "");
     } else if (!wantsId && quorum.campaign()) {
       membership.founded(quorum.newRingId());
+      // A waiting node asks a member that probes it, instead of waiting for its next round.
+      RingMessage probe = new RingMessage.Probe(true, List.of(), node.config.zone());
+      quorum.voters().forEach(voter -> node.traffic.send(voter, probe));
     }
   }
 
@@ -191,7 +194,9 @@ final class JoinAttempt {
       founding.ifPresent(quorum -> quorum.sawMember(from.endpoint()));
     }
     if (message instanceof RingMessage.JoinRequest request) {
-      founding.ifPresent(quorum -> quorum.onJoinRequest(request.joiner()));
+      if (founding.isPresent() && founding.get().onJoinRequest(request.joiner())) {
+        search.ask(request.joiner());
+      }
     } else if (message instanceof RingMessage.AwaitingQuorum report) {
       onWaiting(from, report);
     } else if (message instanceof RingMessage.VoteRequest request) {

@@ -53,10 +53,11 @@ final class WaitingNodes {
     return !node.leaves().isLimited();
   }
 
-  void calledBy(Peer caller) {
-    if (trustsOthers()) {
-      callers.put(caller.endpoint(), node.world.now());
-    }
+  /** Returns whether this is the first sign of the caller in {@link #MAX_AGE}. */
+  boolean calledBy(Peer caller) {
+    return trustsOthers()
+        && callers.put(caller.endpoint(), node.world.now()) == null
+        && !waiting.containsKey(caller.endpoint());
   }
 
   void heard(Peer peer, AwaitingQuorum report) {

@@ -15,6 +15,7 @@ import io.kringle.ring.membership.RingMessage.Vote;
 import io.kringle.ring.membership.RingMessage.VoteRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A ring that is started by several nodes which were given the same seeds. */
@@ -200,5 +201,26 @@ class RingFoundingTest extends OneNode {
     assertThat(outcomes).hasSize(1);
     assertThat(((Result.Failed<Id>) outcomes.get(0)).failure().message())
         .contains("2 of 3 expected nodes", "no response from [" + SILENT + "]");
+  }
+
+  @Test
+  void aSeedThatStartsLateIsAskedAtItsFirstCallOnly() {
+    found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint());
+    world.take(NEAR, RingMessage.JoinRequest.class);
+    ring.received(NEAR, RingMessage.JoinRequest.of(NEAR, Optional.empty()));
+    ring.received(NEAR, RingMessage.JoinRequest.of(NEAR, Optional.empty()));
+    assertThat(world.take(NEAR, RingMessage.JoinRequest.class)).hasSize(1);
+  }
+
+  @Test
+  void theFounderCallsItsVotersAtOnce() {
+    found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint());
+    waits(NEAR, 3);
+    waits(FAR, 3);
+    for (Peer voter : List.of(NEAR, FAR)) {
+      assertThat(world.take(voter, RingMessage.Probe.class))
+          .singleElement()
+          .matches(RingMessage.Probe::active);
+    }
   }
 }

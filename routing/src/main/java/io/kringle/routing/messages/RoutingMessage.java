@@ -34,7 +34,8 @@ public sealed interface RoutingMessage extends Message {
   /**
    * Carries an application message over one hop.
    *
-   * @param sequence identifies the hop in its acknowledgement; unique per sender
+   * @param sequence identifies the hop in its acknowledgement; unique per sender. A {@link
+   *     Kind#DIRECT} hop with 0 is not acknowledged
    * @param origin the original sender, which receives the reply
    * @param request the id at the origin, equal in all attempts
    * @param hops the number of hops, including this one

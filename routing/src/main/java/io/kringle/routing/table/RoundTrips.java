@@ -5,6 +5,7 @@ import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /**
  * Estimates the round-trip time to each peer from its acknowledgements, smoothed as in TCP (RFC
@@ -26,11 +27,17 @@ public final class RoundTrips {
 
   private static final long MAX_TIMEOUT = Duration.ofSeconds(1).toNanos();
 
+  /** The time for which a timeout stays raised without further evidence that the peer is slow. */
+  static final long BACK_OFF_LIFETIME = Duration.ofMinutes(1).toNanos();
+
+  private final LongSupplier clock;
   private final long ackDelay;
   private final Map<Id, Estimate> estimates = new BoundedMap<>(MAX_PEERS);
   private final Congestion congestion = new Congestion();
 
-  public RoundTrips(Duration ackDelay) {
+  /** Creates empty estimates; {@code clock} returns monotonic nanoseconds. */
+  public RoundTrips(LongSupplier clock, Duration ackDelay) {
+    this.clock = clock;
     this.ackDelay = ackDelay.toNanos();
   }
 
@@ -41,7 +48,7 @@ public final class RoundTrips {
     } else {
       estimates.put(peer, new Estimate(nanos, true));
     }
-    congestion.acknowledged(peer, nanos, timeout(peer));
+    congestion.acknowledged(peer, nanos, timeout(peer), clock.getAsLong());
   }
 
   /** Notes a hop that has timed out, whose acknowledgement may still come. */
@@ -50,8 +57,8 @@ public final class RoundTrips {
   }
 
   /** Notes an acknowledgement for which no hop waits. */
-  public void acknowledgedLate(Id peer, long sequence, long now) {
-    congestion.acknowledgedLate(peer, sequence, now);
+  public void acknowledgedLate(Id peer, long sequence) {
+    congestion.acknowledgedLate(peer, sequence, clock.getAsLong());
   }
 
   /** Sets an estimate from another node's report, unless the peer was measured. */
@@ -88,24 +95,24 @@ public final class RoundTrips {
 
   /** Returns the {@link #timeout} of a hop, or up to 10 s if the peer has lately taken longer. */
   public long hopTimeout(Id peer) {
-    return Math.max(timeout(peer), congestion.timeout(peer));
+    return Math.max(timeout(peer), congestion.timeout(peer, clock.getAsLong()));
   }
 
   /** Returns the acknowledgement timeout in nanoseconds: from 30 ms plus the ack delay, to 1 s. */
   public long timeout(Id peer) {
     Estimate estimate = estimates.get(peer);
-    long wanted = estimate == null ? INITIAL_TIMEOUT : estimate.timeout();
+    long wanted = estimate == null ? INITIAL_TIMEOUT : estimate.timeout(clock.getAsLong());
     return Math.min(MAX_TIMEOUT, Math.max(MIN_TIMEOUT, wanted) + ackDelay);
   }
 
   /**
-   * Doubles a peer's timeout until its next sample (RFC 6298, section 5.5), so that a peer that has
-   * become slow does not count as silent forever.
+   * Doubles a peer's timeout until its next sample (RFC 6298, section 5.5), for at most a minute,
+   * so that a peer that has become slow does not count as silent forever.
    */
   public void late(Id peer) {
     Estimate estimate = estimates.get(peer);
     if (estimate != null) {
-      estimate.backOff();
+      estimate.backOff(clock.getAsLong());
     }
   }
 
@@ -116,6 +123,7 @@ public final class RoundTrips {
     private long smoothed;
     private long deviation;
     private int doublings;
+    private long doubledAt;
 
     Estimate(long first, boolean measured) {
       this.measured = measured;
@@ -129,12 +137,17 @@ public final class RoundTrips {
       smoothed += (nanos - smoothed) / 8;
     }
 
-    void backOff() {
-      doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
+    void backOff(long now) {
+      doublings = Math.min(doublings(now) + 1, MAX_DOUBLINGS);
+      doubledAt = now;
     }
 
-    long timeout() {
-      return Math.max(MIN_TIMEOUT, smoothed + 4 * deviation) << doublings;
+    private int doublings(long now) {
+      return now - doubledAt > BACK_OFF_LIFETIME ? 0 : doublings;
+    }
+
+    long timeout(long now) {
+      return Math.max(MIN_TIMEOUT, smoothed + 4 * deviation) << doublings(now);
     }
   }
 }

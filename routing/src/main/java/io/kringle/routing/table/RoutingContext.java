@@ -25,7 +25,7 @@ public final class RoutingContext {
     this.world = world;
     this.codec = codec;
     this.ring = ring;
-    this.trips = new RoundTrips(ackDelay);
+    this.trips = new RoundTrips(world::now, ackDelay);
     this.table = new RoutingTable(ring.self().id(), trips);
     this.nextHop = new NextHop(ring, table, world.links());
     this.deadlines = new Deadlines(world);

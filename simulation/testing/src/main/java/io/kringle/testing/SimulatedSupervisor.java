@@ -96,10 +96,8 @@ final class SimulatedSupervisor implements Supervisor {
   /** Restarts the node once if its storage asks for it, but only after it has joined its ring. */
   private void restartOnRequest(NodeStack stack, CompletableFuture<Id> joined) {
     CompletableFuture<Runnable> requested = new CompletableFuture<>();
-    stack.replication().onStorageRecovered(() -> requested.complete(() -> {}));
-    stack
-        .replication()
-        .onOutdated(reason -> requested.complete(instance.directory()::becomeNewMember));
+    stack.onStorageRecovered(() -> requested.complete(() -> {}));
+    stack.onOutdated(reason -> requested.complete(instance.directory()::becomeNewMember));
     var unused = requested.thenAcceptBoth(joined, (between, ring) -> restart(between));
   }
 

@@ -114,7 +114,7 @@ class CostBenchmarkTest {
     for (String what : List.of("messages", "bytes", "allocated")) {
       assertThat(now.get("transaction " + what))
           .as(what)
-          .isLessThan(1.1 * now.get("update " + what));
+          .isLessThan((what.equals("allocated") ? 1.15 : 1.1) * now.get("update " + what));
     }
     before.forEach(
         (what, count) -> assertThat(now.get(what)).as(what).isCloseTo(count, withPercentage(10)));

@@ -443,7 +443,8 @@ final class ArchitectureTest {
   @Test
   void classDependencyCyclesStayWithinSizeLimit() {
     assertThat(Cycles.ofClasses(KRINGLE))
-        .allSatisfy(cycle -> assertThat(cycle).hasSizeLessThanOrEqualTo(MAX_IN_A_CYCLE));
+        .filteredOn(cycle -> cycle.size() > MAX_IN_A_CYCLE)
+        .isEmpty();
   }
 
   @Test

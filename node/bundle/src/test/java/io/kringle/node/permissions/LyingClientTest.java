@@ -132,7 +132,8 @@ class LyingClientTest {
   }
 
   private static HintMessage.Subscribe subscribe(String prefix) {
-    return new HintMessage.Subscribe(Optional.empty(), Optional.empty(), List.of(prefix));
+    return new HintMessage.Subscribe(
+        Optional.empty(), Optional.empty(), List.of(prefix), List.of());
   }
 
   @Test
@@ -158,7 +159,8 @@ class LyingClientTest {
     assertFails(
         Failure.Kind.REFUSED,
         liar.ask(
-            new HintMessage.Subscribe(Optional.of(Cell.ROOT), Optional.empty(), List.of(OWN))));
+            new HintMessage.Subscribe(
+                Optional.of(Cell.ROOT), Optional.empty(), List.of(OWN), List.of())));
     assertThat(
             value(ring.liar(grant(ADMIN, "")).ask(subscribe("")), HintMessage.Report.class).hints())
         .map(Hint::text)
@@ -283,12 +285,14 @@ class LyingClientTest {
             .orElseThrow();
 
     assertThat(
-            value(liar.ask(shard, new LeaseMessage.Renew(self, guess)), LeaseMessage.Renewed.class)
+            value(
+                    liar.ask(shard, new LeaseMessage.Renew(self, guess, 0)),
+                    LeaseMessage.Renewed.class)
                 .shards())
         .containsExactly(
             new LeaseMessage.ShardRenewal(shardOf("secret"), List.of(lease.token()), List.of()));
     assertFails(
-        Failure.Kind.REFUSED, liar.ask(shard, new LeaseMessage.Renew(Optional.empty(), guess)));
+        Failure.Kind.REFUSED, liar.ask(shard, new LeaseMessage.Renew(Optional.empty(), guess, 0)));
     assertFails(
         Failure.Kind.INVALID,
         liar.ask(

@@ -63,11 +63,7 @@ public final class Clients {
     timers = Optional.of(operations);
     operations.setClient(context.ring().self().isClient());
     reporter =
-        context
-            .services()
-            .identities()
-            .own()
-            .map(profile -> new ClientReporter(context, profile, operations));
+        context.identities().own().map(profile -> new ClientReporter(context, profile, operations));
   }
 
   /** Starts the reports of a client that has joined its ring. */
@@ -92,7 +88,7 @@ public final class Clients {
     if (report.isLast()) {
       table.remove(from.id());
     } else {
-      table.put(context.services().identities().verify(from.id(), report.profile()));
+      table.put(context.identities().verify(from.id(), report.profile()));
     }
     timers.ifPresent(operations -> operations.addReported(report.operations()));
     if (!report.operations().isEmpty()) {

@@ -4,13 +4,9 @@ import io.kringle.Finding;
 import io.kringle.Health;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layers;
-import io.kringle.replication.Suspension;
-import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.RingView;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -32,12 +28,10 @@ public sealed class HealthCheck permits MemberHealth {
   private static final Duration MAX_COMMIT_TIME = Duration.ofSeconds(20);
 
   private final RingView ring;
-  final Replication replication;
 
   /** Creates the check of a client. */
-  public HealthCheck(RingView ring, Replication replication) {
+  public HealthCheck(RingView ring) {
     this.ring = ring;
-    this.replication = replication;
   }
 
   /** Returns the health of a node that does not respond. */
@@ -84,15 +78,8 @@ public sealed class HealthCheck permits MemberHealth {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  /** Returns the current health. A failed storage hides all else, which is mostly its effect. */
+  /** Returns the current health. */
   public Health check(Layers layers) {
-    Optional<String> storageFailure = replication.storageFailure();
-    if (storageFailure.isPresent()) {
-      return storageFailed(storageFailure.get());
-    }
-    if (replication.slowCommits().filter(HealthCheck::isStalled).isPresent()) {
-      return notLive(STALLED_DISK);
-    }
     HealthReport report = new HealthReport();
     if (!ring.isActive()) {
       report.problem(Finding.NOT_IN_RING, "the node is not part of a ring");
@@ -101,7 +88,7 @@ public sealed class HealthCheck permits MemberHealth {
     boolean isReady = !report.hasProblems();
     addFindings(report);
     layers.all().forEach(layer -> layer.health(report));
-    checkCollections(report);
+    addLateFindings(report);
     return report.toHealth(isReady);
   }
 
@@ -113,22 +100,6 @@ public sealed class HealthCheck permits MemberHealth {
   /** Adds the findings that leave the node ready. */
   void addFindings(HealthReport report) {}
 
-  /**
-   * Runs after the layers, whose checks may suspend a collection. A suspension is no reason to be
-   * unready: every other leader would fail in the same way.
-   */
-  private void checkCollections(HealthReport report) {
-    for (Suspension.State state : Suspension.State.values()) {
-      Consumer<String> finding =
-          state == Suspension.State.SUSPENDED
-              ? text -> report.problem(Finding.COLLECTION_SUSPENDED, text)
-              : text -> report.warning(Finding.COLLECTION_RESUMED, text);
-      List<Suspension> all =
-          replication.suspended().list().stream().filter(each -> each.state() == state).toList();
-      all.stream().limit(NAMED).map(Suspension::message).forEach(finding);
-      if (all.size() > NAMED) {
-        finding.accept(all.size() - NAMED + " more collections have failed; see the log");
-      }
-    }
-  }
+  /** Adds the findings that depend on the checks of the layers. */
+  void addLateFindings(HealthReport report) {}
 }

@@ -1,6 +1,7 @@
 package io.kringle.node.health;
 
 import io.kringle.Finding;
+import io.kringle.Health;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.Layers;
@@ -8,6 +9,7 @@ import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
+import io.kringle.replication.Suspension;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.protocol.Replication;
@@ -19,6 +21,7 @@ import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.membership.Ring;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,6 +36,7 @@ public final class MemberHealth extends HealthCheck implements RingListener {
   private static final int MIN_VOTERS = 3;
 
   private final Ring ring;
+  private final Replication replication;
   private final RememberedPeers remembered;
   private final int replicas;
 
@@ -44,7 +48,8 @@ public final class MemberHealth extends HealthCheck implements RingListener {
 
   private MemberHealth(
       Ring ring, Replication replication, RememberedPeers remembered, int replicas) {
-    super(ring, replication);
+    super(ring);
+    this.replication = replication;
     this.ring = ring;
     this.remembered = remembered;
     this.replicas = replicas;
@@ -63,6 +68,18 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     hasMetPeers = true;
   }
 
+  /** A failed storage hides all else, which is mostly its effect. */
+  @Override
+  public Health check(Layers layers) {
+    Optional<String> storageFailure = replication.storageFailure();
+    if (storageFailure.isPresent()) {
+      return storageFailed(storageFailure.get());
+    }
+    return replication.slowCommits().filter(HealthCheck::isStalled).isPresent()
+        ? notLive(STALLED_DISK)
+        : super.check(layers);
+  }
+
   @Override
   void addObstacles(Layers layers, HealthReport report) {
     checkArcs(report);
@@ -70,6 +87,10 @@ public final class MemberHealth extends HealthCheck implements RingListener {
         .filter(any -> isOutnumbered())
         .ifPresent(text -> report.problem(Finding.OTHER_RING, text));
     if (!hasSettled && !report.hasProblems()) {
+      if (replication.isWarmingUp()) {
+        report.problem(
+            Finding.NODE_STARTING, "the node is warming up under load, for at most two minutes");
+      }
       layers
           .ask(Layer::pendingStart)
           .forEach(
@@ -288,6 +309,26 @@ public final class MemberHealth extends HealthCheck implements RingListener {
               .formatted(
                   StorageSpace.format(memory.usedBytes()),
                   StorageSpace.format(memory.limitBytes())));
+    }
+  }
+
+  /**
+   * Runs after the layers, whose checks may suspend a collection. A suspension is no reason to be
+   * unready: every other leader would fail in the same way.
+   */
+  @Override
+  void addLateFindings(HealthReport report) {
+    for (Suspension.State state : Suspension.State.values()) {
+      Consumer<String> finding =
+          state == Suspension.State.SUSPENDED
+              ? text -> report.problem(Finding.COLLECTION_SUSPENDED, text)
+              : text -> report.warning(Finding.COLLECTION_RESUMED, text);
+      List<Suspension> all =
+          replication.suspended().list().stream().filter(each -> each.state() == state).toList();
+      all.stream().limit(NAMED).map(Suspension::message).forEach(finding);
+      if (all.size() > NAMED) {
+        finding.accept(all.size() - NAMED + " more collections have failed; see the log");
+      }
     }
   }
 }

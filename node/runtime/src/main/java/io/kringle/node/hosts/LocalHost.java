@@ -58,6 +58,7 @@ final class LocalHost {
 
   void serve(Kind kind, Supplier<SortedMap<String, Message>> offers, Hosts.Handler handler) {
     kinds.put(kind, new Served(offers, handler));
+    refresh();
   }
 
   /** Brings the registrations into line with what the application has registered. */

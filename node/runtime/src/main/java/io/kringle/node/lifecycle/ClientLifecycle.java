@@ -5,7 +5,6 @@ import io.kringle.RingMember;
 import io.kringle.common.Result;
 import io.kringle.node.spi.Layers;
 import io.kringle.node.spi.Lifecycle;
-import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.membership.Membership;
@@ -19,8 +18,7 @@ import java.util.function.Consumer;
  *
  * @param states receives each change of the node's state
  */
-public record ClientLifecycle(
-    Membership ring, Replication replication, Layers layers, Consumer<RingMember.State> states)
+public record ClientLifecycle(Membership ring, Layers layers, Consumer<RingMember.State> states)
     implements Lifecycle {
 
   @Override
@@ -50,7 +48,7 @@ public record ClientLifecycle(
 
   @Override
   public void stop(Runnable done) {
-    layers.stop(() -> replication.handover().finishStop(() -> ring.leave(done)));
+    layers.stop(() -> ring.leave(done));
   }
 
   @Override

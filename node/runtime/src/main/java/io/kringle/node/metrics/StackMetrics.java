@@ -18,6 +18,7 @@ import io.kringle.routing.RouterStats;
 import io.kringle.transport.nat.NatStats;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Converts the statistics of the ring, routing and replication to metrics. */
 public final class StackMetrics {
@@ -26,15 +27,22 @@ public final class StackMetrics {
 
   /** Returns the metrics of the layers that every node has. */
   public static MetricsSnapshot of(
-      Membership ring, RouterStats routing, NatStats nat, Replication replication, Health health) {
+      Membership ring,
+      RouterStats routing,
+      NatStats nat,
+      Optional<Replication> ofMember,
+      Health health) {
     MetricsSnapshot metrics = new MetricsSnapshot();
     add(ring, metrics);
     add(routing, metrics);
     add(nat, metrics);
-    add(replication.stats(), metrics);
-    add(replication.collections().storage().memory(), metrics);
-    add(replication.suspended(), metrics);
-    addArcs(replication, metrics);
+    if (ofMember.isPresent()) {
+      Replication replication = ofMember.get();
+      add(replication.stats(), metrics);
+      add(replication.collections().storage().memory(), metrics);
+      add(replication.suspended(), metrics);
+      addArcs(replication, metrics);
+    }
     return metrics
         .gauge("health.problems", health.problems().size())
         .gauge("health.risks", health.risks().size());

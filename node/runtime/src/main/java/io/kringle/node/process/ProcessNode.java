@@ -76,7 +76,7 @@ final class ProcessNode implements NodeInstance {
   private final RingMemory memory;
   private final RingEntry entry;
   private final RememberedPeers remembered;
-  private final KryoCodec codec = new KryoCodec(Schemas.all());
+  private final KryoCodec codec;
   private final CompletableFuture<ActorRef<ActorCommand>> node = new CompletableFuture<>();
   private final ArcStorage storage;
   private final InboundBatch inbound;
@@ -119,6 +119,7 @@ final class ProcessNode implements NodeInstance {
     this.disk = disk;
     this.broken = broken;
     this.memory = memory;
+    codec = new KryoCodec(config.client() ? Schemas.onDemand() : Schemas.all());
     boolean keepsRecords =
         config.persistsRecords() || data.filter(DataDirectory::holdsRecords).isPresent();
     entry =
@@ -248,9 +249,8 @@ final class ProcessNode implements NodeInstance {
     made.ring().listen(choosing);
     made.ring().listen(new PeerRecorder(bound));
     choice = choosing;
-    made.replication().onOutdated(reason -> ending.complete(new Ending(Cause.OUTDATED, reason)));
-    made.replication()
-        .onStorageRecovered(() -> ending.complete(new Ending(Cause.STORAGE_RECOVERED, "")));
+    made.onOutdated(reason -> ending.complete(new Ending(Cause.OUTDATED, reason)));
+    made.onStorageRecovered(() -> ending.complete(new Ending(Cause.STORAGE_RECOVERED, "")));
     bound.traverse(made.nat(), config.layers().nat(), inbound::execute);
     bound.tunnel(
         config.seeds(),

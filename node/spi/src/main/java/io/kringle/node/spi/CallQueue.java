@@ -313,7 +313,17 @@ public final class CallQueue extends FutureFactory {
 
   /** Runs a task in a step of the node, unless the given stack has been replaced by then. */
   public void enter(ProtocolStack asked, Runnable task) {
-    arriving.add(new Task(asked, task));
+    prepare(
+        stack -> {
+          if (stack == asked) {
+            task.run();
+          }
+        });
+  }
+
+  /** Runs a step before all later calls, even if the setup holds those back. */
+  public void prepare(Step step) {
+    arriving.add(new Task(step));
     expect();
   }
 
@@ -393,18 +403,16 @@ public final class CallQueue extends FutureFactory {
     void refuse();
   }
 
-  /** A handler's result, valid only for the stack that invoked the handler. */
-  private record Task(ProtocolStack asked, Runnable task) implements Pending {
+  /** A step whose end nobody waits for. */
+  private record Task(Step step) implements Pending {
     @Override
     public void enter(ProtocolStack stack) {
-      if (stack == asked) {
-        task.run();
-      }
+      step.run(stack);
     }
 
     @Override
     public void refuse() {
-      // No stack waits for this result any more.
+      // There is no caller to tell.
     }
   }
 

@@ -2,6 +2,7 @@ package io.kringle.node.spi;
 
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.ring.Schema;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -40,9 +41,26 @@ public interface Feature {
     return List.of();
   }
 
-  /** Creates the protocol layer. Called at the start of a node, and again at each restart. */
+  /**
+   * Returns all {@linkplain FeatureRuntime#apis APIs} of a feature that a client starts only at its
+   * first use: when the application asks for one of them, or when a message of the feature arrives.
+   * All classes of such a feature must lie below the parent package of this class. If the list is
+   * empty, the feature starts with the node, as every feature of a member does.
+   */
+  default List<Class<?>> onDemandApis() {
+    return List.of();
+  }
+
+  /** Whether a client must start this feature at once, to continue with its earlier files. */
+  default boolean hasFiles(Path dataDirectory) {
+    return false;
+  }
+
+  /** Creates the protocol layer. Called at most once for each start or restart of a node. */
   Layer layer(LayerContext context);
 
-  /** Creates the implementation of the Java API. Called once for each node, before it starts. */
+  /**
+   * Creates the implementation of the Java API. Called at most once for each node, on any thread.
+   */
   FeatureRuntime runtime(NodeContext context);
 }

@@ -12,7 +12,10 @@ public interface FeatureRuntime {
   /** Returns the objects that {@code Kringle.feature} provides, by their interface. */
   Map<Class<?>, Object> apis();
 
-  /** Connects to a new instance of the node. Called in its first step, before it joins the ring. */
+  /**
+   * Connects to a new instance of the node. Called in its first step, before it joins the ring, or
+   * else in the step that creates the layer {@linkplain Feature#onDemandApis on demand}.
+   */
   default void attach(ProtocolStack stack) {}
 
   /**

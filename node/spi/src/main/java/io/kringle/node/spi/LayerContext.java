@@ -3,6 +3,7 @@ package io.kringle.node.spi;
 import io.kringle.common.access.GatewayCallers;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
+import io.kringle.replication.service.ClientIdentities;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.replication.timing.SlowLog;
 import io.kringle.ring.Codec;
@@ -19,9 +20,18 @@ public record LayerContext(
     RingView ring,
     Routing routing,
     Records records,
-    Ledgers ledgers,
+    Supplier<Ledgers> ledgerSource,
     SlowLog slowLog,
-    ServiceHost services,
+    Supplier<ServiceHost> serviceSource,
+    ClientIdentities identities,
     FeatureSettings settings,
     NodeLookup nodes,
-    Supplier<GatewayCallers> gateway) {}
+    Supplier<GatewayCallers> gateway) {
+  public Ledgers ledgers() {
+    return ledgerSource.get();
+  }
+
+  public ServiceHost services() {
+    return serviceSource.get();
+  }
+}

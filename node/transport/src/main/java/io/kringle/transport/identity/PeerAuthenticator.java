@@ -3,8 +3,7 @@ package io.kringle.transport.identity;
 import io.kringle.ring.Id;
 import io.kringle.ring.placement.EvenIds;
 import io.kringle.transport.identity.CertificateVerdict.Unproven;
-import java.net.Socket;
-import java.security.GeneralSecurityException;
+import io.kringle.transport.tcp.tls.TlsContext;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -15,14 +14,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,13 +48,6 @@ public final class PeerAuthenticator {
     }
   }
 
-  private static final String PROTOCOL = "TLSv1.3";
-
-  /** AES first, as processors have instructions for it. */
-  private static final String[] CIPHERS = {
-    "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256"
-  };
-
   private final Mode mode;
   private final SeenMembers members = new SeenMembers();
   private final InstantSource clock;
@@ -70,9 +58,9 @@ public final class PeerAuthenticator {
   private volatile Optional<AccessTokens> tokens = Optional.empty();
 
   /** Credentials and their TLS context, which caches the resumable sessions. */
-  private record TlsState(Credentials credentials, SSLContext context) {
+  private record TlsState(Credentials credentials, TlsContext context) {
     TlsState(Credentials credentials) {
-      this(credentials, newContext(credentials));
+      this(credentials, new TlsContext(credentials.key(), credentials.chain()));
     }
   }
 
@@ -136,47 +124,22 @@ public final class PeerAuthenticator {
     return shown.updateAndGet(present -> present == null ? new TlsState(source.get()) : present);
   }
 
-  private static SSLContext newContext(Credentials credentials) {
-    try {
-      SSLContext context = SSLContext.getInstance(PROTOCOL);
-      context.init(
-          new KeyManager[] {new NodeKeyManager(credentials)},
-          new TrustManager[] {new ProofOfPossession()},
-          null);
-      return context;
-    } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("this JVM does not support " + PROTOCOL, missing);
-    }
-  }
-
-  /** Returns the TLS context. {@link #check} must follow each handshake. */
+  /** Returns a new TLS context for blocking sockets. {@link #check} must follow each handshake. */
   public SSLContext tls() {
-    return shown().context();
+    return shown().context().forSockets();
   }
 
   /**
-   * Creates a client engine. A later connection to the same address resumes the session, which
-   * saves both sides the signatures.
+   * Creates a client engine, which an {@code SslHandler} must release. With the TLS of the JDK, a
+   * later connection to the same address resumes the session, which saves both sides the
+   * signatures.
    */
   public SSLEngine dialling(String host, int port) {
-    SSLEngine engine = shown().context().createSSLEngine(host, port);
-    engine.setUseClientMode(true);
-    return restricted(engine);
+    return shown().context().dialling(host, port);
   }
 
   public SSLEngine accepting() {
-    SSLEngine engine = shown().context().createSSLEngine();
-    engine.setUseClientMode(false);
-    return restricted(engine);
-  }
-
-  private static SSLEngine restricted(SSLEngine engine) {
-    SSLParameters parameters = engine.getSSLParameters();
-    parameters.setProtocols(new String[] {PROTOCOL});
-    parameters.setCipherSuites(CIPHERS);
-    parameters.setNeedClientAuth(true);
-    engine.setSSLParameters(parameters);
-    return engine;
+    return shown().context().accepting();
   }
 
   /** Verifies the certificate of a session's peer, at the current time. */
@@ -297,33 +260,5 @@ public final class PeerAuthenticator {
   /** Returns the time against which certificates are validated. */
   public Instant now() {
     return clock.instant();
-  }
-
-  /** Accepts every certificate; TLS still makes the peer prove that it holds the key. */
-  private static final class ProofOfPossession extends X509ExtendedTrustManager {
-    private static final X509Certificate[] ANY = {};
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-      return ANY;
-    }
   }
 }

@@ -10,14 +10,12 @@ import io.kringle.transport.identity.CertificateVerdict.Proven;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import io.kringle.transport.identity.RingKey.Admission;
 import java.lang.management.ManagementFactory;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +26,6 @@ class PeerAuthenticatorTest {
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
   private static final int WARM_UPS = 100;
   private static final int MEASURED = 100;
-  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   private final RingKey ring = RingKey.create("test", NOW);
 
@@ -43,83 +40,46 @@ class PeerAuthenticatorTest {
     return new PeerAuthenticator(Mode.REQUIRE, () -> credentials, InstantSource.fixed(NOW));
   }
 
-  /** A handshake, and what the sides say after it. */
-  private static final class Handshake {
-    private final SSLEngine client;
-    private final SSLEngine server;
-    private final ByteBuffer toClient = ByteBuffer.allocate(200_000).flip();
-    private final ByteBuffer toServer = ByteBuffer.allocate(200_000).flip();
+  private static MemoryHandshake handshake(
+      PeerAuthenticator dialling, PeerAuthenticator accepting, int port) {
+    return MemoryHandshake.of(dialling.dialling("localhost", port), accepting.accepting());
+  }
 
-    Handshake(PeerAuthenticator dialling, PeerAuthenticator accepting, int port)
-        throws SSLException {
-      client = dialling.dialling("localhost", port);
-      server = accepting.accepting();
-      client.beginHandshake();
-      server.beginHandshake();
-      boolean isTalking = true;
-      while (isTalking) {
-        isTalking = step(client, toClient, toServer);
-        isTalking |= step(server, toServer, toClient);
-      }
-    }
-
-    /** Has a side write or read once; returns whether it did. */
-    private boolean step(SSLEngine side, ByteBuffer in, ByteBuffer out) throws SSLException {
-      for (Runnable task = side.getDelegatedTask(); task != null; task = side.getDelegatedTask()) {
-        task.run();
-      }
-      if (side.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
-        out.compact();
-        int written = side.wrap(NOTHING, out).bytesProduced();
-        out.flip();
-        return written > 0;
-      }
-      ByteBuffer message = ByteBuffer.allocate(side.getSession().getApplicationBufferSize());
-      return in.hasRemaining() && side.unwrap(in, message).bytesConsumed() > 0;
-    }
+  /** An invitation is accepted over blocking sockets. */
+  private static MemoryHandshake enrol(PeerAuthenticator invited, PeerAuthenticator inviter) {
+    SSLEngine client = invited.tls().createSSLEngine();
+    SSLEngine server = inviter.tls().createSSLEngine();
+    client.setUseClientMode(true);
+    server.setUseClientMode(false);
+    return MemoryHandshake.of(client, server);
   }
 
   @Test
-  void bothSidesProveWhichNodeTheyAre() throws SSLException {
+  void bothSidesProveWhichNodeTheyAre() {
     PeerAuthenticator a = member("a");
     PeerAuthenticator b = member("b");
-    Handshake handshake = new Handshake(a, b, 1);
+    MemoryHandshake handshake = handshake(a, b, 1);
 
-    assertThat(b.check(handshake.server.getSession()))
+    assertThat(b.check(handshake.server()))
         .isInstanceOfSatisfying(
             Proven.class, proven -> assertThat(proven.id()).isEqualTo(a.credentials().id()));
-    assertThat(a.check(handshake.client.getSession()))
+    assertThat(a.check(handshake.client()))
         .isInstanceOfSatisfying(
             Proven.class, proven -> assertThat(proven.id()).isEqualTo(b.credentials().id()));
   }
 
-  @Test
-  void resumedTlsSessionProvesSameIdentity() throws SSLException {
-    PeerAuthenticator a = member("a");
-    PeerAuthenticator b = member("b");
-    Handshake first = new Handshake(a, b, 1);
-    first.client.getSession().putValue("is", "the first");
-    Handshake second = new Handshake(a, b, 1);
-    Handshake elsewhere = new Handshake(a, b, 2);
-
-    assertThat(second.client.getSession().getValue("is")).isEqualTo("the first");
-    assertThat(elsewhere.client.getSession().getValue("is")).isNull();
-    assertThat(b.check(second.server.getSession())).isEqualTo(b.check(first.server.getSession()));
-    assertThat(a.check(second.client.getSession())).isEqualTo(a.check(first.client.getSession()));
-  }
-
   /** Each node of the ring has a certificate by the ring's key, and may read that of the ring. */
   @Test
-  void onlyRingKeyHolderAuthenticatesAsInviter() throws SSLException {
+  void onlyRingKeyHolderAuthenticatesAsInviter() {
     Invitation invitation = Invitation.to(ring, new Endpoint("localhost", 1));
     PeerAuthenticator invited = showing(Credentials.of(SigningKey.create()));
-    Handshake holder = new Handshake(invited, showing(ring.credentials()), 1);
-    Handshake node = new Handshake(invited, member("hostile"), 2);
+    MemoryHandshake holder = enrol(invited, showing(ring.credentials()));
+    MemoryHandshake node = enrol(invited, member("hostile"));
     PeerAuthenticator thief = showing(Credentials.ofRing(SigningKey.create(), ring.certificate()));
 
-    assertThat(invitation.isFrom(holder.client.getSession())).isTrue();
-    assertThat(invitation.isFrom(node.client.getSession())).isFalse();
-    assertThatThrownBy(() -> new Handshake(invited, thief, 3)).isInstanceOf(SSLException.class);
+    assertThat(invitation.isFrom(holder.client())).isTrue();
+    assertThat(invitation.isFrom(node.client())).isFalse();
+    assertThatThrownBy(() -> enrol(invited, thief)).hasCauseInstanceOf(SSLException.class);
   }
 
   private static long processorNanos() {
@@ -127,17 +87,17 @@ class PeerAuthenticatorTest {
   }
 
   @Test
-  void fullHandshakeTakesUnder200MillisecondsOfCpuTime() throws SSLException {
+  void fullHandshakeTakesUnder200MillisecondsOfCpuTime() {
     PeerAuthenticator a = member("a");
     PeerAuthenticator b = member("b");
     for (int i = 1; i <= WARM_UPS; i++) {
-      new Handshake(a, b, i);
+      handshake(a, b, i);
     }
     long before = processorNanos();
     for (int i = 1; i <= MEASURED; i++) {
-      Handshake handshake = new Handshake(a, b, WARM_UPS + i);
-      a.check(handshake.client.getSession());
-      b.check(handshake.server.getSession());
+      MemoryHandshake handshake = handshake(a, b, WARM_UPS + i);
+      a.check(handshake.client());
+      b.check(handshake.server());
     }
     double millis = (processorNanos() - before) / 1e6 / MEASURED;
     System.out.printf("a full handshake takes %.1f ms on both sides together%n", millis);

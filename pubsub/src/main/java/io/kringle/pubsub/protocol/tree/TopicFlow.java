@@ -31,8 +31,8 @@ final class TopicFlow {
   /** The maximum number of hops of a fetch request; it is then dropped and retried. */
   private static final int MAX_HOPS = 64;
 
-  /** The number of heartbeats after its last message for which a topic counts as busy. */
-  private static final int BUSY_BEATS = 5;
+  /** The number of beats between the two heartbeats that follow a topic's last message. */
+  private static final int LATER_BEAT = 4;
 
   private static final Duration PULL_PAUSE = Duration.ofMillis(200);
 
@@ -74,10 +74,12 @@ final class TopicFlow {
   }
 
   /**
-   * Returns whether messages arrived recently, so that children need heartbeats to detect a loss.
+   * Returns whether children need a heartbeat to detect the loss of a recent message: the next one,
+   * and a later one in case the cause of the loss lasts.
    */
-  boolean isBusy() {
-    return context.world().now() - usedAt <= BUSY_BEATS * TopicsConfig.BEAT.toNanos();
+  boolean needsBeat() {
+    long beats = (context.world().now() - usedAt) / TopicsConfig.BEAT.toNanos();
+    return beats == 0 || beats == LATER_BEAT;
   }
 
   /**

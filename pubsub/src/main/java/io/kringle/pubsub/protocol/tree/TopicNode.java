@@ -305,7 +305,7 @@ public final class TopicNode {
     }
     updateRole();
     up.refreshIfDue();
-    if (isConnected() && flow.isBusy()) {
+    if (isConnected() && flow.needsBeat()) {
       children.peers().forEach(this::beatTo);
     }
     flow.pullIfBehind();

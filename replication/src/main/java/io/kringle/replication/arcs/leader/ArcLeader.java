@@ -172,6 +172,18 @@ public final class ArcLeader {
         });
   }
 
+  /**
+   * Serves a request that must see all that was committed before its arrival, and may be held.
+   * Unlike {@link #confirm}, it does not prolong the lease.
+   */
+  public void confirmArrival(ReadQueue.Read request, Consumer<Reply> done) {
+    if (leadership.isCurrent() && leadership.lease.isHeld()) {
+      request.answer(done);
+    } else {
+      readIndex(request, done);
+    }
+  }
+
   /** Serves a read once a majority has confirmed that this node still led when it arrived. */
   public void readIndex(ReadQueue.Read request, Consumer<Reply> done) {
     if (leadership.members.mayReachMajority()) {

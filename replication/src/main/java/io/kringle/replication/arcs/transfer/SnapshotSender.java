@@ -107,6 +107,11 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
   }
 
   @Override
+  public boolean isOffering() {
+    return awaiting && stage == Stage.OFFERED;
+  }
+
+  @Override
   public boolean isAwaiting() {
     return awaiting;
   }

@@ -42,6 +42,9 @@ public final class SnapshotTransfers {
     /** Whether the receiver votes, so that the group may depend on it. */
     boolean isToVoter();
 
+    /** Whether the receiver has not answered the offer yet. */
+    boolean isOffering();
+
     /** Sends one message; returns its size in bytes. */
     int proceed();
   }
@@ -87,9 +90,14 @@ public final class SnapshotTransfers {
   }
 
   void end(Sender transfer) {
-    slots.remove(transfer);
+    boolean wasActive = slots.remove(transfer) != null;
     waiting.remove(transfer);
     ready.remove(transfer);
+    if (wasActive) {
+      // A receiver ignores an offer while an overlapping replica lacks a split, as this one may
+      // have.
+      List.copyOf(slots.keySet()).stream().filter(Sender::isOffering).forEach(this::again);
+    }
     admit();
   }
 

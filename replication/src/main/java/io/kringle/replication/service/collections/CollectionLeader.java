@@ -1,6 +1,7 @@
 package io.kringle.replication.service.collections;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.LenientRequest;
 import io.kringle.replication.Reads;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.arcs.leader.ArcLeader;
@@ -12,6 +13,7 @@ import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.stored.CollectionClock;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
+import io.kringle.replication.raft.Confirmations;
 import io.kringle.replication.service.collections.CollectionMessage.CollectionReply;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -49,7 +51,7 @@ final class CollectionLeader implements LeaderDuty {
         () -> {
           String payer = unconfirmed.payer(1, leader.replica.node.callers::token);
           if (unconfirmed.admits(payer, 1)) {
-            Consumer<Reply> confirm = reply -> confirmReply(reply, payer, done);
+            Consumer<Reply> confirm = confirmer(request, payer, done);
             Runnable handle =
                 () -> {
                   // Even a query waits for the changes before it, and for the confirmation of its
@@ -77,6 +79,23 @@ final class CollectionLeader implements LeaderDuty {
 
   void delete(CollectionMessage.DeleteCollection request, Consumer<Reply> done) {
     leader.admit(request.collection(), () -> collections.delete(request.collection(), done), done);
+  }
+
+  /** A commit or a round since the request's arrival spares its reply a round of its own. */
+  private Consumer<Reply> confirmer(Optional<Message> request, String payer, Consumer<Reply> done) {
+    Confirmations confirmations = leader.leadership.confirmations;
+    Confirmations.Mark arrival = confirmations.mark();
+    long maxAgeMillis =
+        request.orElse(null) instanceof LenientRequest lenient ? lenient.maxAgeMillis() : 0;
+    return reply -> {
+      if (leader.isSettled()
+          && leader.leadership.isCurrent()
+          && confirmations.hasLedAt(arrival, maxAgeMillis)) {
+        done.accept(reply);
+      } else {
+        confirmReply(reply, payer, done);
+      }
+    };
   }
 
   private void confirmReply(Reply reply, String payer, Consumer<Reply> done) {

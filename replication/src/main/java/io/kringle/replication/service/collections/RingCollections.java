@@ -45,9 +45,9 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
   private final DeferredCalls callbacks;
 
   public RingCollections(OperationClient client) {
-    this.node = client.node;
+    this.node = client.server().node;
     this.client = client;
-    this.server = client.server;
+    this.server = client.server();
 
     this.callbacks = new DeferredCalls(node.world);
     this.handlers = new CollectionHandlers(node.world);

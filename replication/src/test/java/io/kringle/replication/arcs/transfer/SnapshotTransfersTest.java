@@ -61,6 +61,11 @@ final class SnapshotTransfersTest {
     }
 
     @Override
+    public boolean isOffering() {
+      return false;
+    }
+
+    @Override
     public boolean isToVoter() {
       return toVoter;
     }

@@ -6,6 +6,7 @@ import io.kringle.KringleBlobs;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.common.access.Grant;
+import io.kringle.replication.LenientRequest;
 import io.kringle.replication.service.ChargedRequest;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
@@ -257,7 +258,18 @@ public sealed interface BlobMessage extends Message {
    *     without copies, to become ready
    */
   record Heartbeat(Peer node, long session, NodePlan intent, boolean isWaiting)
-      implements BlobMessage, LeaderRequest<HeartbeatAck> {}
+      implements BlobMessage, LeaderRequest<HeartbeatAck>, LenientRequest {
+    private static final long MAX_AGE_MILLIS = 3_000;
+
+    /**
+     * Unless the node waits or goes, the response only prompts reports, and the next one corrects
+     * it.
+     */
+    @Override
+    public long maxAgeMillis() {
+      return isWaiting || intent != NodePlan.STAY ? 0 : MAX_AGE_MILLIS;
+    }
+  }
 
   /**
    * Responds for the shards from the addressed one to {@code lastShard}, with little-endian bit

@@ -48,6 +48,9 @@ public final class BlobsLayer implements Layer, RingListener {
     remote.listen(store);
     server.enable();
     node.ring().listen(this);
+    if (node.ring().isActive()) {
+      reporter.get().joined();
+    }
     report();
   }
 

@@ -1,5 +1,6 @@
 package io.kringle.blobs.runtime;
 
+import io.kringle.KringleBlobs;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobWireNumbers;
 import io.kringle.blobs.protocol.BlobPermissions;
@@ -12,6 +13,8 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.ring.Schema;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 
 /** Installs blobs in a node. */
@@ -36,6 +39,16 @@ public final class BlobsFeature implements Feature {
   @Override
   public List<String> operations() {
     return List.of("blob_put", "blob_get", "blob_manage");
+  }
+
+  @Override
+  public List<Class<?>> onDemandApis() {
+    return List.of(KringleBlobs.class);
+  }
+
+  @Override
+  public boolean hasFiles(Path dataDirectory) {
+    return Files.exists(dataDirectory.resolve(SwarmEngine.DIRECTORY));
   }
 
   @Override

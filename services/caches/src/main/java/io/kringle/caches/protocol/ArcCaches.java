@@ -35,7 +35,7 @@ import java.util.TreeMap;
  */
 final class ArcCaches {
 
-  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(10);
   private static final Duration SHORT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration SHRINK_INTERVAL = Duration.ofMillis(20);
 

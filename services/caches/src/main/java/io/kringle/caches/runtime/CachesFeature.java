@@ -1,5 +1,6 @@
 package io.kringle.caches.runtime;
 
+import io.kringle.KringleCaches;
 import io.kringle.caches.CachesConfig;
 import io.kringle.caches.messages.CacheWireNumbers;
 import io.kringle.caches.protocol.CachePermissions;
@@ -35,6 +36,11 @@ public final class CachesFeature implements Feature {
   @Override
   public List<String> operations() {
     return List.of("cache_get", "cache_put", "cache_invalidate", "cache_manage");
+  }
+
+  @Override
+  public List<Class<?>> onDemandApis() {
+    return List.of(KringleCaches.class);
   }
 
   @Override

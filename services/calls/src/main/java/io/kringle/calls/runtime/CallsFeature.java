@@ -1,5 +1,6 @@
 package io.kringle.calls.runtime;
 
+import io.kringle.KringleServices;
 import io.kringle.calls.messages.CallWireNumbers;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.calls.protocol.IdempotencyStore;
@@ -52,6 +53,11 @@ public final class CallsFeature implements Feature {
   @Override
   public List<String> operations() {
     return List.of("ask");
+  }
+
+  @Override
+  public List<Class<?>> onDemandApis() {
+    return List.of(KringleServices.class);
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.kringle.entities.runtime;
 
+import io.kringle.KringleEntities;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.entities.EntitiesConfig;
+import io.kringle.entities.EntityListing;
 import io.kringle.entities.messages.EntityWireNumbers;
 import io.kringle.entities.protocol.EntitiesLayer;
 import io.kringle.node.spi.Feature;
@@ -32,6 +34,11 @@ public final class EntitiesFeature implements Feature {
   @Override
   public List<String> operations() {
     return List.of("entity", "entity_manage");
+  }
+
+  @Override
+  public List<Class<?>> onDemandApis() {
+    return List.of(KringleEntities.class, EntityListing.class);
   }
 
   @Override

@@ -21,6 +21,7 @@ import io.kringle.entities.messages.HostingMessage.Evaluated;
 import io.kringle.entities.messages.HostingMessage.Send;
 import io.kringle.entities.messages.HostingMessage.TypeOptions;
 import io.kringle.entities.messages.Receiver;
+import io.kringle.entities.protocol.EntitiesLayer;
 import io.kringle.entities.runtime.Accounts.Deposit;
 import io.kringle.entities.runtime.Accounts.Grow;
 import io.kringle.entities.runtime.Accounts.Read;
@@ -129,6 +130,8 @@ final class HostedEntitiesTest extends AccountRing {
   private void addLiar(Optional<Message> response) {
     int liar = ring.addClient(ACCOUNTS_ONLY);
     get(ring.joined(liar));
+    // Starts the feature, whose handler the liar then replaces.
+    RingInspector.stack(ring, liar).layer(EntitiesLayer.class);
     Hosts hosts = RingInspector.stack(ring, liar).layer(Hosts.class);
     hosts.serve(
         HostedName.Kind.ENTITY,

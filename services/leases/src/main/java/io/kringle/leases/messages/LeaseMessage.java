@@ -3,6 +3,7 @@ package io.kringle.leases.messages;
 import io.kringle.KringleLeases;
 import io.kringle.KringleSingletons;
 import io.kringle.common.Ranges;
+import io.kringle.replication.LenientRequest;
 import io.kringle.replication.service.ChargedRequest;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.LeaderRequest;
@@ -108,11 +109,13 @@ public sealed interface LeaseMessage extends Message {
    * Renews leases in all listed shards that share the addressed shard's arc.
    *
    * @param client the sender if it is a client, which renews only the leases that it has acquired
+   * @param maxAgeMillis the sender counts the validity from this long before the request
    */
-  record Renew(Optional<Id> client, List<ShardTokens> shards)
-      implements LeaseMessage, LeaderRequest<Renewed> {
+  record Renew(Optional<Id> client, List<ShardTokens> shards, long maxAgeMillis)
+      implements LeaseMessage, LeaderRequest<Renewed>, LenientRequest {
 
     public Renew {
+      Ranges.millis("maxAgeMillis", maxAgeMillis);
       shards = Ranges.atMost("shards", LeaseFields.SHARDS, shards);
     }
   }

@@ -31,6 +31,7 @@ final class LeaseRenewer {
   static final Duration MAX_INTERVAL = Duration.ofSeconds(1);
   private static final Duration MIN_INTERVAL = Duration.ofMillis(200);
   private static final int RENEWALS_PER_TTL = 6;
+  private static final long MAX_AGE_MILLIS = 3_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final World world;
@@ -122,7 +123,18 @@ final class LeaseRenewer {
             byArc.computeIfAbsent(arc, none -> new TreeMap<>()).put(shard, leases);
           }
         });
-    byArc.values().forEach(this::send);
+    byArc.values().forEach(batch -> send(batch, maxAgeMillis(batch)));
+  }
+
+  /**
+   * A long lease is renewed more often than its validity needs, so that the leader notices a dead
+   * holder early. It spends part of that lead on sharing the rounds that confirm the leader.
+   */
+  private static long maxAgeMillis(Map<Integer, ShardLeases> batch) {
+    long ttlMillis =
+        batch.values().stream().mapToLong(each -> each.shortestTtl.toMillis()).min().orElseThrow();
+    long leadMillis = ttlMillis / RENEWALS_PER_TTL - MAX_INTERVAL.toMillis();
+    return Math.max(0, Math.min(MAX_AGE_MILLIS, leadMillis * 2 / 3));
   }
 
   private Map<Integer, ShardLeases> collect(long now) {
@@ -146,17 +158,18 @@ final class LeaseRenewer {
   }
 
   private void send(int shard, ShardLeases leases) {
-    send(new TreeMap<>(Collections.singletonMap(shard, leases)));
+    send(new TreeMap<>(Collections.singletonMap(shard, leases)), 0);
   }
 
-  private void send(Map<Integer, ShardLeases> batch) {
+  private void send(Map<Integer, ShardLeases> batch, long maxAgeMillis) {
     List<ShardTokens> parts = batch.values().stream().map(leases -> leases.message).toList();
     int addressed = parts.get(0).shard();
-    long sentAt = world.clock();
+    // The leader's clock may be an eighth slower.
+    long validFrom = world.clock() - Duration.ofMillis(maxAgeMillis).toNanos() * 9 / 8;
     requests++;
     shards.call(
         LeaseShards.ALL.collection(addressed),
-        new LeaseMessage.Renew(client.asClient(), parts),
+        new LeaseMessage.Renew(client.asClient(), parts, maxAgeMillis),
         TIMEOUT,
         result -> {
           if (result instanceof Result.Ok<LeaseMessage.Renewed> ok) {
@@ -164,7 +177,7 @@ final class LeaseRenewer {
             for (ShardRenewal part : renewed.shards()) {
               located(part.shard(), renewed.arc());
               Optional.ofNullable(batch.remove(part.shard()))
-                  .ifPresent(leases -> apply(part, leases, sentAt));
+                  .ifPresent(leases -> apply(part, leases, validFrom, maxAgeMillis == 0));
             }
           }
           // The remaining shards may have been split off to an arc that works.
@@ -179,21 +192,28 @@ final class LeaseRenewer {
         });
   }
 
-  private void apply(ShardRenewal result, ShardLeases leases, long sentAt) {
+  private void apply(ShardRenewal result, ShardLeases leases, long validFrom, boolean isCertain) {
     long now = world.clock();
     Set<Long> lost = new HashSet<>(result.lost());
+    boolean isDoubted = false;
     for (Sent each : leases.all) {
       LocalLease lease = each.lease();
       if (lease.state == LocalLease.State.ENDED || lease.token != each.token()) {
         continue;
       }
-      if (!lost.isEmpty() && lost.contains(each.token())) {
+      if (lost.isEmpty() || !lost.contains(each.token())) {
+        client.onRenewed(lease, validFrom, now);
+      } else if (isCertain) {
         client.onLost(lease);
       } else {
-        client.onRenewed(lease, sentAt, now);
+        isDoubted = true;
       }
     }
     result.granted().forEach(client::onGranted);
+    if (isDoubted) {
+      // A replaced leader does not know the leases that its successor has granted.
+      send(result.shard(), new ShardLeases(result.shard(), leases.all, now));
+    }
   }
 
   long requests() {

@@ -1,5 +1,7 @@
 package io.kringle.leases.runtime;
 
+import io.kringle.KringleLeases;
+import io.kringle.KringleSingletons;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.leases.LeasesConfig;
 import io.kringle.leases.messages.LeaseWireNumbers;
@@ -36,6 +38,11 @@ public final class LeasesFeature implements Feature {
   @Override
   public List<String> operations() {
     return List.of("lease_acquire", "lease_renew", "lease_release", "lease_manage");
+  }
+
+  @Override
+  public List<Class<?>> onDemandApis() {
+    return List.of(KringleLeases.class, KringleSingletons.class);
   }
 
   @Override

@@ -36,7 +36,8 @@ final class ColdRenewalTest {
               Optional.empty(),
               IntStream.range(0, LeaseShards.ALL.count())
                   .mapToObj(shard -> new LeaseMessage.ShardTokens(shard, List.of(1L), List.of()))
-                  .toList());
+                  .toList(),
+              0);
       ServiceClient client = host.client(LeaseShards.KIND).orElseThrow();
       List<Result<LeaseMessage.Renewed>> results = new ArrayList<>();
 

@@ -81,6 +81,21 @@ class LeaseFaultsTest extends LeaseRing {
     assertFails(UNAVAILABLE, at(victim).tryAcquire("b", TTL));
   }
 
+  /** For a while, the deposed leader answers the renewals of a long lease without a round. */
+  @Test
+  void anIsolatedHolderOfALongLeaseCountsFromTheLastConfirmationOfItsLeader() {
+    start(3);
+    int leader = leaderOf("a");
+    Duration ttl = Duration.ofSeconds(30);
+    Lease holder = get(at(leader).acquire("a", ttl, LIMIT));
+    run(5);
+
+    isolate(leader);
+    ring.run(ttl.multipliedBy(8).dividedBy(9));
+
+    assertThat(holder.isValid()).isFalse();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void holdersAndTheOrderOfWaitersSurviveTheCrashOfTheLeader(boolean isNoticed) {

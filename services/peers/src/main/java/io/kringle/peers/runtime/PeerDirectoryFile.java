@@ -27,6 +27,8 @@ import org.slf4j.Logger;
  * that was never reached. The entries are only hints, so a damaged line is skipped.
  */
 final class PeerDirectoryFile {
+  static final String NAME = "remembered-peers";
+
   private static final Logger LOG = Logs.get(PeerDirectoryFile.class);
   private static final int MAX_BYTES = 4 << 20;
   private static final int FIRST_ADDRESS = 5;
@@ -34,7 +36,7 @@ final class PeerDirectoryFile {
   private final Path file;
 
   PeerDirectoryFile(Path dataDirectory) {
-    file = dataDirectory.resolve("remembered-peers");
+    file = dataDirectory.resolve(NAME);
   }
 
   List<Entry> read() {

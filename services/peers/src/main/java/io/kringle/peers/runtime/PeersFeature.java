@@ -1,5 +1,6 @@
 package io.kringle.peers.runtime;
 
+import io.kringle.KringlePeers;
 import io.kringle.common.access.Role;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
@@ -13,6 +14,8 @@ import io.kringle.peers.protocol.Introduction;
 import io.kringle.peers.protocol.PeersLayer;
 import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 
 /** Installs messages between peers in a node. Its type numbers are 890 to 899. */
@@ -62,6 +65,16 @@ public final class PeersFeature implements Feature {
   @Override
   public List<String> operations() {
     return List.of("peer_send", "peer_request");
+  }
+
+  @Override
+  public List<Class<?>> onDemandApis() {
+    return List.of(KringlePeers.class);
+  }
+
+  @Override
+  public boolean hasFiles(Path dataDirectory) {
+    return Files.exists(dataDirectory.resolve(PeerDirectoryFile.NAME));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.kringle.sagas.runtime;
 
+import io.kringle.KringleSagas;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
@@ -7,6 +8,7 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.ring.Schema;
+import io.kringle.sagas.SagaListing;
 import io.kringle.sagas.SagasConfig;
 import io.kringle.sagas.messages.SagaWireNumbers;
 import io.kringle.sagas.protocol.SagaPermissions;
@@ -35,6 +37,11 @@ public final class SagasFeature implements Feature {
   @Override
   public List<String> operations() {
     return List.of("saga_start", "saga_manage");
+  }
+
+  @Override
+  public List<Class<?>> onDemandApis() {
+    return List.of(KringleSagas.class, SagaListing.class);
   }
 
   @Override

@@ -328,6 +328,8 @@ class SimulatedSagasTest {
   @Test
   void aStepWhoseNodeDiesInItsLastAttemptIsCompensated() {
     start(3);
+    // Until all arcs have three voters.
+    ring.run(Duration.ofSeconds(5));
     define(1)
         .step(
             "flight",

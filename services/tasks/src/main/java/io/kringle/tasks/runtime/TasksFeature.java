@@ -1,5 +1,6 @@
 package io.kringle.tasks.runtime;
 
+import io.kringle.KringleTasks;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
@@ -7,6 +8,7 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.ring.Schema;
+import io.kringle.tasks.QueueListing;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskWireNumbers;
 import io.kringle.tasks.protocol.TaskPermissions;
@@ -34,6 +36,11 @@ public final class TasksFeature implements Feature {
   @Override
   public List<String> operations() {
     return List.of("enqueue", "task_run", "queue_manage");
+  }
+
+  @Override
+  public List<Class<?>> onDemandApis() {
+    return List.of(KringleTasks.class, QueueListing.class);
   }
 
   @Override

@@ -114,7 +114,8 @@ final class PlantedBugs {
         false,
         false,
         false,
-        WritePressure.NONE);
+        WritePressure.NONE,
+        false);
   }
 
   /**
@@ -183,7 +184,8 @@ final class PlantedBugs {
         reply.leased(),
         false,
         !reply.hasSpace(),
-        reply.pressure());
+        reply.pressure(),
+        false);
   }
 
   /** A takeover that skips the read of a majority: every candidate claims to be up to date. */
@@ -275,7 +277,8 @@ final class PlantedBugs {
                     false,
                     false,
                     false,
-                    WritePressure.NONE);
+                    WritePressure.NONE,
+                    false);
             after(SHORTLY, () -> node.get().received(to, taken));
             return true;
           }

@@ -138,7 +138,8 @@ final class PlantedLeaseBugs {
           true,
           false,
           false,
-          reply.pressure());
+          reply.pressure(),
+          false);
     }
   }
 

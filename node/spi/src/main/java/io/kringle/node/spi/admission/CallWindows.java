@@ -147,6 +147,9 @@ public final class CallWindows {
     }
 
     void enter(WaitingCall<?> call) {
+      if (congestion != null && congestion.isInForce()) {
+        congestion.expire(scheduler.now());
+      }
       Subject subject = subjects.get(call.subject());
       if ((line.isEmpty() && !isFull()) || (subject != null && subject.waiting == 0)) {
         begin(call);

@@ -19,6 +19,9 @@ final class CongestionLimit {
   private static final double RECOVERED = 0.01;
   private static final int WEIGHT = 32;
 
+  /** The time without calls after which the ring no longer counts as congested. */
+  private static final long LAPSE = 60_000_000_000L;
+
   /** It has no effect at {@link WindowSize#MIN}. */
   private double limit = WindowSize.MIN;
 
@@ -35,6 +38,14 @@ final class CongestionLimit {
   CongestionLimit(long now) {
     succeededAt = now;
     activeAt = now;
+  }
+
+  /** Lifts a limit that no recent call has confirmed, as only calls could raise it otherwise. */
+  void expire(long now) {
+    if (now - activeAt > LAPSE) {
+      limit = WindowSize.MIN;
+      lateShare = 0;
+    }
   }
 
   boolean isInForce() {

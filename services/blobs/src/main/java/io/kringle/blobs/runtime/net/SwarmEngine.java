@@ -47,6 +47,9 @@ import org.slf4j.Logger;
 // Justification: the ignored stages only release resources, or report through a blob's readers.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class SwarmEngine implements BlobEngine {
+  /** The subdirectory of the data directory that holds the blobs. */
+  public static final String DIRECTORY = "blobs";
+
   private static final Logger LOG = Logs.get(SwarmEngine.class);
 
   /** The number of pieces ahead of a waiting reader that are fetched first. */
@@ -95,7 +98,7 @@ public final class SwarmEngine implements BlobEngine {
   /** Creates the engine of a node that has not started yet; empty in a simulation. */
   public static Optional<BlobEngine> create(
       NodeContext node, BlobsConfig config, BlobTracker tracker) {
-    Optional<Path> directory = node.dataDirectory().map(data -> data.resolve("blobs"));
+    Optional<Path> directory = node.dataDirectory().map(data -> data.resolve(DIRECTORY));
     return node.sideConnections()
         .map(sides -> new SwarmEngine(config, tracker, sides, directory, node.diskReserveBytes()));
   }

@@ -1,6 +1,7 @@
-package io.kringle.cli.sim;
+package io.kringle.cli;
 
-import io.kringle.workloads.Workloads;
+import io.kringle.cli.support.Subcommands;
+import java.util.ServiceLoader;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,22 +16,13 @@ import picocli.CommandLine.Spec;
       "Runs are deterministic: the same seed and options produce the same messages."
     },
     mixinStandardHelpOptions = true,
-    synopsisSubcommandLabel = "SIMULATION",
-    subcommands = {
-      SimOverlayCommand.class,
-      SimRepairCommand.class,
-      SimTreesCommand.class,
-      SimScaleCommand.class,
-      SimEclipseCommand.class,
-      SimCheckCommand.class
-    })
-public final class SimCommand implements Runnable {
+    synopsisSubcommandLabel = "SIMULATION")
+final class SimCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /** Adds a subcommand to {@code sim} for each workload. */
-  public static void addWorkloads(CommandLine sim) {
-    Workloads.ALL.forEach(
-        workload -> sim.addSubcommand(workload.name(), WorkloadCommand.of(workload)));
+  /** Adds the simulations, unless this build has left the simulator out. */
+  static void addSimulations(CommandLine sim) {
+    ServiceLoader.load(Subcommands.class).forEach(each -> each.addTo(sim));
   }
 
   @Override

@@ -1,10 +1,11 @@
-package io.kringle.transport.identity;
+package io.kringle.transport.tcp.tls;
 
 import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +17,9 @@ final class NodeKeyManager extends X509ExtendedKeyManager {
   private final PrivateKey key;
   private final X509Certificate[] chain;
 
-  NodeKeyManager(Credentials credentials) {
-    key = credentials.key();
-    chain = credentials.chain().toArray(X509Certificate[]::new);
+  NodeKeyManager(PrivateKey key, List<X509Certificate> chain) {
+    this.key = key;
+    this.chain = chain.toArray(X509Certificate[]::new);
   }
 
   private @Nullable String alias(String... types) {

@@ -1,0 +1,82 @@
+package io.kringle.replication.context;
+
+import io.kringle.ring.World;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Tells whether this node's JVM is still compiling after its start, and whether that matters. Until
+ * it has finished, a node is several times slower. Under load it therefore only follows at first,
+ * then leads, and is ready once it has compiled the leader's code too.
+ *
+ * <p>Invariant: a warm-up that has ended never begins again, and it ends within {@link #MAX_TIME}.
+ */
+public final class WarmUp {
+  /** An application in the same JVM may keep the compiler busy for longer. */
+  static final Duration MAX_TIME = Duration.ofMinutes(2);
+
+  static final Duration PERIOD = Duration.ofSeconds(2);
+
+  /** A period is calm if the compiler has worked for less than this. */
+  static final Duration CALM = PERIOD.dividedBy(5);
+
+  /** Enough for the leadership to arrive after the first of them, and to cause more work. */
+  static final int CALM_PERIODS = 3;
+
+  /** The log entries between two ticks that a cold node still handles in time. */
+  static final int LIGHT_LOAD = 50;
+
+  private final World world;
+  private final LongSupplier appliedEntries;
+  private final long begunAt;
+  private long periodBegunAt;
+  private Duration compiled;
+  private int calmPeriods;
+  private boolean mayLead;
+  private boolean isOver;
+  private long applied;
+  private boolean wasLoaded;
+
+  WarmUp(World world, LongSupplier appliedEntries) {
+    this.world = world;
+    this.appliedEntries = appliedEntries;
+    begunAt = world.now();
+    periodBegunAt = begunAt;
+    compiled = world.compilationTime();
+    isOver = compiled.isZero();
+  }
+
+  /** Whether the code of a follower is compiled. */
+  public boolean mayLead() {
+    return mayLead || isOver;
+  }
+
+  public boolean isOver() {
+    return isOver;
+  }
+
+  /** Whether this node's arcs have more writes than a cold node could serve. */
+  public boolean isLoaded() {
+    return wasLoaded || appliedEntries.getAsLong() - applied > LIGHT_LOAD;
+  }
+
+  /**
+   * Call it about twice a second.
+   *
+   * @param isFollowing whether the node has its replicas; before, it has nothing to compile
+   */
+  public void tick(boolean isFollowing) {
+    wasLoaded = appliedEntries.getAsLong() - applied > LIGHT_LOAD;
+    applied = appliedEntries.getAsLong();
+    isOver |= world.now() - begunAt >= MAX_TIME.toNanos();
+    if (!isOver && world.now() - periodBegunAt >= PERIOD.toNanos()) {
+      Duration before = compiled;
+      compiled = world.compilationTime();
+      periodBegunAt = world.now();
+      boolean isCalm = isFollowing && compiled.minus(before).compareTo(CALM) < 0;
+      calmPeriods = isCalm ? calmPeriods + 1 : 0;
+      mayLead |= isCalm;
+      isOver = calmPeriods >= CALM_PERIODS;
+    }
+  }
+}
