@@ -182,7 +182,7 @@ class OverloadedRingTest {
     }
     // Acquisitions and loads gain from batches only at a high concurrency.
     double capacity = capacity(operation, name.matches("lease_acquire|cache_load") ? 1_024 : 64);
-    if (name.matches("publish|cache_load")) {
+    if (name.matches("publish|cache_load|saga_start")) {
       // Their batches grow with the window, which takes longer than those rounds last.
       goodput((int) timeout.toSeconds() * 2, tenTimes(capacity, operation));
       capacity = Math.max(capacity, goodput(16, tenTimes(capacity, operation)));

@@ -21,8 +21,12 @@ import java.util.function.Consumer;
  * <p>Invariant: appends wait only during {@link #bundle}, so none waits for a later step.
  */
 public final class AppendBundler {
-  /** Limits a request with several appends. */
-  private static final int MAX_BYTES = 256 * 1024;
+  /**
+   * Limits a request with several appends. Larger ones would save little. Since they are answered
+   * together, they would also keep all ledgers of a leader in step, so that the link to the leader
+   * and those to its followers take turns instead of working at once.
+   */
+  private static final int MAX_BYTES = 8 * 1024;
 
   /** The approximate size of an item without its payload, and of an append without its items. */
   private static final int OVERHEAD = 48;
