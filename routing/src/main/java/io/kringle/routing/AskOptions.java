@@ -8,8 +8,11 @@ import java.time.Duration;
  * @param timeout the total time for all attempts; positive
  * @param tryTimeout the time until the request is resent with the same request id; positive
  * @param isLongPoll whether the receiver may hold the request
+ * @param maxExtension how much longer a request to one peer waits while that peer is still
+ *     answering earlier requests late; not negative
  */
-public record AskOptions(Duration timeout, Duration tryTimeout, boolean isLongPoll) {
+public record AskOptions(
+    Duration timeout, Duration tryTimeout, boolean isLongPoll, Duration maxExtension) {
   /** Five seconds in total, with a retry each second. */
   public static final AskOptions DEFAULT =
       new AskOptions(Duration.ofSeconds(5), Duration.ofSeconds(1));
@@ -26,12 +29,17 @@ public record AskOptions(Duration timeout, Duration tryTimeout, boolean isLongPo
 
   /** Creates the options of a request that is no long poll. */
   public AskOptions(Duration timeout, Duration tryTimeout) {
-    this(timeout, tryTimeout, false);
+    this(timeout, tryTimeout, false, Duration.ZERO);
   }
 
   /** Returns these options for a long poll. */
   public AskOptions asLongPoll() {
-    return new AskOptions(timeout, tryTimeout, true);
+    return new AskOptions(timeout, tryTimeout, true, maxExtension);
+  }
+
+  /** Returns these options with a {@link #maxExtension}. */
+  public AskOptions extendedByUpTo(Duration extension) {
+    return new AskOptions(timeout, tryTimeout, isLongPoll, extension);
   }
 
   /** Returns options with this total timeout, and a retry each second. */

@@ -1,5 +1,6 @@
 package io.kringle.routing;
 
+import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Deadline;
 import io.kringle.common.Failure;
@@ -24,9 +25,14 @@ import java.util.function.Consumer;
  * <p>Invariant: each request has a deadline for its next attempt or its timeout.
  */
 final class PendingRequests {
+  private static final int MAX_SLOW_PEERS = 64;
+
   private final RoutingContext node;
   private final int max;
   private final Map<Long, PendingRequest> requests = new LinkedHashMap<>();
+  private final BoundedMap<Id, LateReply> lateReplies = new BoundedMap<>(MAX_SLOW_PEERS);
+
+  private record LateReply(long request, long at) {}
 
   PendingRequests(RoutingContext node, int max) {
     this.node = node;
@@ -50,6 +56,14 @@ final class PendingRequests {
     PendingRequest ask = new PendingRequest(routed, options, send, done);
     requests.put(routed.request, ask);
     ask.tryNow();
+  }
+
+  /** Notes a reply that came after its request's timeout, or in the second half of it. */
+  void replied(Peer from, long request) {
+    PendingRequest ask = requests.get(request);
+    if (ask == null || ask.isLate()) {
+      lateReplies.putNewest(from.id(), new LateReply(request, node.world.now()));
+    }
   }
 
   /** Completes a request with its reply or remote failure. */
@@ -140,13 +154,38 @@ final class PendingRequests {
       if (node.world.now() - end < 0) {
         routed = routed.again();
         tryNow();
-      } else {
+      } else if (!extend()) {
         requests.remove(routed.request);
         end(
             Result.failed(
                 Failure.Kind.TIMEOUT,
                 "no response within " + options.timeout().toMillis() + " ms"));
       }
+    }
+
+    boolean isLate() {
+      return !options.isLongPoll() && end - node.world.now() < options.timeout().toNanos() / 2;
+    }
+
+    /**
+     * Restarts the timeout from the peer's latest reply to an earlier request, as TCP does for each
+     * acknowledgement (RFC 6298, section 5.3). The request is then most likely in the peer's queue,
+     * which a repetition would only lengthen.
+     */
+    private boolean extend() {
+      LateReply latest = routed.kind == Kind.DIRECT ? lateReplies.get(routed.key()) : null;
+      if (latest == null || latest.request() - routed.request >= 0) {
+        return false;
+      }
+      long now = node.world.now();
+      long left =
+          Math.min(
+              latest.at() + options.timeout().toNanos() - now,
+              end + options.maxExtension().toNanos() - now);
+      if (left > 0) {
+        node.deadlines.set(this, left);
+      }
+      return left > 0;
     }
 
     void end(Result<Message> result) {

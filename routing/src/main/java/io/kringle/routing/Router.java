@@ -280,6 +280,7 @@ public final class Router implements Routing {
     } else if (message instanceof Reply reply) {
       replier = from;
       repliedAt = node.world.now();
+      pending.replied(from, reply.request());
       acknowledged(from, reply.acked());
       answered(from, reply.request(), Result.ok(reply.body()));
     } else if (message instanceof Acks acks) {

@@ -8,6 +8,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.TestRing.Answers;
 import io.kringle.routing.TestRing.Node;
@@ -91,6 +92,49 @@ class AskTest {
     poll.run();
     ring.run(Duration.ofMillis(300));
     assertThat(ring.sent(Acks.class)).isEqualTo(2);
+  }
+
+  /** Asks the owner several times at once, and returns the results in the order of their ends. */
+  private List<Result<Message>> askQueued(int count, List<Responder> waiting) {
+    owner.router.onDeliver(Word.class, (delivery, word, responder) -> waiting.add(responder));
+    AskOptions once = new AskOptions(SECOND, SECOND).extendedByUpTo(SECOND.multipliedBy(2));
+    List<Result<Message>> results = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      asker.router.ask(owner.peer, new Word("word " + i), once, results::add);
+    }
+    return results;
+  }
+
+  @Test
+  void aRequestWaitsUpToItsExtensionWhileItsPeerAnswersEarlierOnes() {
+    List<Responder> waiting = new ArrayList<>();
+    List<Result<Message>> results = askQueued(5, waiting);
+    for (int i = 0; i < 5; i++) {
+      ring.run(Duration.ofMillis(700));
+      waiting.get(i).reply(new Word("late"));
+    }
+    assertThat(results).extracting(Result::isOk).containsExactly(true, true, true, true, false);
+    assertThat(waiting).hasSize(5);
+  }
+
+  @Test
+  void aRequestThatALaterOneHasOvertakenTimesOutAsUsual() {
+    List<Responder> waiting = new ArrayList<>();
+    List<Result<Message>> results = askQueued(2, waiting);
+    ring.run(Duration.ofMillis(700));
+    waiting.get(1).reply(new Word("late"));
+    ring.run(Duration.ofMillis(301));
+    assertThat(results).extracting(Result::isOk).containsExactly(true, false);
+  }
+
+  @Test
+  void anExtendedRequestTimesOutOnceItsPeerFallsSilent() {
+    List<Responder> waiting = new ArrayList<>();
+    List<Result<Message>> results = askQueued(2, waiting);
+    ring.run(Duration.ofMillis(700));
+    waiting.get(0).reply(new Word("late"));
+    ring.run(Duration.ofMillis(1_100));
+    assertThat(results).extracting(Result::isOk).containsExactly(true, false);
   }
 
   @Test

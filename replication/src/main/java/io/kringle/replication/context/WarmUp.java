@@ -26,6 +26,9 @@ public final class WarmUp {
   /** The log entries between two ticks that a cold node still handles in time. */
   static final int LIGHT_LOAD = 50;
 
+  /** A cold leader may stall for seconds, during which its load is not over. */
+  static final Duration LOAD_MEMORY = Duration.ofSeconds(10);
+
   private final World world;
   private final LongSupplier appliedEntries;
   private final long begunAt;
@@ -35,13 +38,14 @@ public final class WarmUp {
   private boolean mayLead;
   private boolean isOver;
   private long applied;
-  private boolean wasLoaded;
+  private long loadedUntil;
 
   WarmUp(World world, LongSupplier appliedEntries) {
     this.world = world;
     this.appliedEntries = appliedEntries;
     begunAt = world.now();
     periodBegunAt = begunAt;
+    loadedUntil = begunAt;
     compiled = world.compilationTime();
     isOver = compiled.isZero();
   }
@@ -57,7 +61,11 @@ public final class WarmUp {
 
   /** Whether this node's arcs have more writes than a cold node could serve. */
   public boolean isLoaded() {
-    return wasLoaded || appliedEntries.getAsLong() - applied > LIGHT_LOAD;
+    return world.now() - loadedUntil < 0 || hasAppliedMany();
+  }
+
+  private boolean hasAppliedMany() {
+    return appliedEntries.getAsLong() - applied > LIGHT_LOAD;
   }
 
   /**
@@ -66,7 +74,9 @@ public final class WarmUp {
    * @param isFollowing whether the node has its replicas; before, it has nothing to compile
    */
   public void tick(boolean isFollowing) {
-    wasLoaded = appliedEntries.getAsLong() - applied > LIGHT_LOAD;
+    if (hasAppliedMany()) {
+      loadedUntil = world.now() + LOAD_MEMORY.toNanos();
+    }
     applied = appliedEntries.getAsLong();
     isOver |= world.now() - begunAt >= MAX_TIME.toNanos();
     if (!isOver && world.now() - periodBegunAt >= PERIOD.toNanos()) {

@@ -9,21 +9,18 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Sends one request to the leader for its key, and retries until a reply or the deadline. */
 public final class ClientOperation extends Deadline {
   private static final long MIN_BACK_OFF_MILLIS = 10;
   private static final int MAX_DOUBLINGS = 4;
   private static final long MAX_BACK_OFF_MILLIS = 200;
-  private static final int MAX_PATIENCE = 4;
 
   /**
    * A write that was rejected for lack of space, or by a closed arc, is not retried with less time
@@ -54,10 +51,6 @@ public final class ClientOperation extends Deadline {
   private final List<Peer> hints = new ArrayList<>();
   private Optional<Id> unreachable = Optional.empty();
 
-  /** The last leader that did not reply, and the factor for the timeout of an attempt at it. */
-  private @Nullable Id silent;
-
-  private int patience = 1;
   private Timer backOff = Timer.NONE;
   private Failure refusal = NO_LEADER;
 
@@ -152,11 +145,7 @@ public final class ClientOperation extends Deadline {
             finish(Result.failed(result.denial().get()));
           }
         };
-    // A leader that was found again after a timeout is slow. Repeating the request at the same pace
-    // would add to its queue, and discard each of its replies.
-    patience =
-        silent != null && silent.equals(leader.id()) ? Math.min(MAX_PATIENCE, 2 * patience) : 1;
-    client.sendAttempt(leader, request, deadline, patience, onResult);
+    client.sendAttempt(leader, request, deadline, onResult);
   }
 
   /** Restamps the request with the log index, unless an earlier attempt may have had an effect. */
@@ -191,7 +180,6 @@ public final class ClientOperation extends Deadline {
     if (!finished && number == attempt) {
       maybeAppended = true;
       sent = false;
-      silent = leader.id();
       unreachable = Optional.of(leader.id());
       client.leaders.forget(id);
       backOff();
@@ -292,14 +280,9 @@ public final class ClientOperation extends Deadline {
   /** Asks a peer for the leader, or without one the owner of the id. */
   private void locate(Optional<Peer> peer) {
     int mine = ++attempt;
-    ClientMessage query = new ClientMessage.Locate(id, unreachable);
-    AskOptions options = client.attemptOptions(deadline);
-    if (peer.isPresent()) {
-      asked.add(peer.get().id());
-      node.routing.ask(peer.get(), query, options, result -> located(mine, result));
-    } else {
-      node.routing.ask(id, query, options, result -> located(mine, result));
-    }
+    peer.ifPresent(each -> asked.add(each.id()));
+    client.lookups.ask(
+        id, peer, unreachable, client.attemptOptions(deadline), result -> located(mine, result));
   }
 
   private void located(int number, Result<Message> result) {
@@ -310,7 +293,9 @@ public final class ClientOperation extends Deadline {
         result instanceof Result.Ok<Message> ok ? ok.value() : ClientMessage.NotLeader.UNKNOWN;
     if (reply instanceof ClientMessage.Located found) {
       client.leaders.remember(found.status().arc(), found.leader(), found.status().applied());
-      if (request instanceof ClientMessage.Locate) {
+      if (!found.status().arc().contains(id)) {
+        backOff();
+      } else if (request instanceof ClientMessage.Locate) {
         finish(Result.ok(found));
       } else if (found.leader().id().equals(node.self().id())) {
         backOff();

@@ -4,14 +4,17 @@ import io.kringle.common.BoundedMap;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
  * Remembers the last known leaders of the {@value #CAPACITY} most recently used key ranges. An
  * entry may be stale.
  *
- * <p>Invariant: {@code byStart} and {@code byUse} have the same keys.
+ * <p>Invariant: {@code byStart} and {@code byUse} have the same keys, among them the forgotten ones.
  */
 public final class LeaderCache {
   static final int CAPACITY = 1_024;
@@ -19,19 +22,47 @@ public final class LeaderCache {
   private final TreeSet<Id> byStart = new TreeSet<>();
   private final BoundedMap<Id, Known> byUse = BoundedMap.lru(CAPACITY);
 
+  /** The starts of the arcs whose leaders are forgotten. Their ranges are still a good guess. */
+  private final Set<Id> forgotten = new HashSet<>();
+
   /** A cached leader, with a lower bound of the arc's applied index. */
   public record Known(Arc arc, Peer leader, long applied) {}
 
   void remember(Arc arc, Peer leader, long applied) {
     if (byStart.size() == CAPACITY && !byStart.contains(arc.from())) {
-      byStart.remove(byUse.keySet().iterator().next());
+      Id eldest = byUse.keySet().iterator().next();
+      byStart.remove(eldest);
+      forgotten.remove(eldest);
+    }
+    if (!forgotten.isEmpty()) {
+      dropForgottenWithin(arc);
     }
     byStart.add(arc.from());
     byUse.put(arc.from(), new Known(arc, leader, applied));
   }
 
-  /** Finds the cached arc that contains an id, wrapping around. */
+  /** After a merge, they would hide the end of the arc that has taken their place. */
+  private void dropForgottenWithin(Arc arc) {
+    List<Id> covered = forgotten.stream().filter(arc::contains).toList();
+    for (Id start : covered) {
+      forgotten.remove(start);
+      byStart.remove(start);
+      byUse.remove(start);
+    }
+  }
+
+  /** Finds the cached leader of an id. */
   Optional<Known> find(Id id) {
+    return last(id).filter(known -> !forgotten.contains(known.arc().from()));
+  }
+
+  /** Returns the arc that an id was last known to be in, even if its leader is forgotten. */
+  Optional<Arc> lastArcOf(Id id) {
+    return last(id).map(Known::arc);
+  }
+
+  /** Finds the cached arc that contains an id, wrapping around. */
+  private Optional<Known> last(Id id) {
     Id before = byStart.floor(id);
     Id start = before != null || byStart.isEmpty() ? before : byStart.last();
     Known known = start == null ? null : byUse.get(start);
@@ -64,8 +95,6 @@ public final class LeaderCache {
   }
 
   public void forget(Id id) {
-    Optional<Id> start = find(id).map(known -> known.arc().from());
-    start.ifPresent(byStart::remove);
-    start.ifPresent(byUse::remove);
+    last(id).ifPresent(known -> forgotten.add(known.arc().from()));
   }
 }

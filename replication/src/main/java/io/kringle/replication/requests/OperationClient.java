@@ -39,6 +39,7 @@ public final class OperationClient {
 
   public final LeaderCache leaders = new LeaderCache();
   public final LocalRequests local;
+  final LeaderLookups lookups;
   private final Map<Class<?>, Sender<ClientMessage>> senders = new HashMap<>();
 
   /** A finished operation is removed immediately, so a slow one delays no other. */
@@ -56,6 +57,7 @@ public final class OperationClient {
     this.isMember = !node.self().isClient();
     this.node = node;
     this.server = server;
+    this.lookups = new LeaderLookups(node.routing, leaders);
     this.inFlight = new Deadlines(node.world);
     this.answers = new DeferredCalls(node.world);
     this.local = new LocalRequests(server, answers, this::whenRoomFor);
@@ -222,12 +224,10 @@ public final class OperationClient {
             sender.send(leader, type.cast(request), deadline, done));
   }
 
-  /** {@code patience} multiplies the timeout of the attempt. */
   void sendAttempt(
       Peer leader,
       ClientMessage request,
       long deadline,
-      int patience,
       Consumer<Result<Message>> done) {
     Sender<ClientMessage> sender = senders.get(request.getClass());
     if (sender != null) {
@@ -236,7 +236,7 @@ public final class OperationClient {
       AskOptions options =
           request.isLongPoll()
               ? attemptOptions(deadline, LONG_POLL_ATTEMPT_TIMEOUT).asLongPoll()
-              : attemptOptions(deadline, ATTEMPT_TIMEOUT.multipliedBy(patience));
+              : attemptOptions(deadline);
       node.routing.ask(leader, request, options, done);
     }
   }
@@ -251,8 +251,11 @@ public final class OperationClient {
     }
   }
 
+  /** Returns the options of an attempt, which is not repeated while it waits in a leader's queue. */
   public AskOptions attemptOptions(long deadline) {
-    return attemptOptions(deadline, ATTEMPT_TIMEOUT);
+    long spare = deadline - node.world.now() - ATTEMPT_TIMEOUT.toNanos();
+    return attemptOptions(deadline, ATTEMPT_TIMEOUT)
+        .extendedByUpTo(Duration.ofNanos(Math.max(0, spare)));
   }
 
   public AskOptions attemptOptions(long deadline, Duration perTry) {

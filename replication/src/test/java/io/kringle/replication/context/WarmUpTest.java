@@ -57,10 +57,10 @@ final class WarmUpTest {
   }
 
   @Test
-  void aBurstOfEntriesCountsAsLoadAtOnceAndUntilAQuietTick() {
+  void aBurstOfEntriesCountsAsLoadAtOnceAndThroughAStall() {
     applied += WarmUp.LIGHT_LOAD + 1;
     assertThat(warmUp.isLoaded()).isTrue();
-    pass(TICK, true, true);
+    pass(WarmUp.LOAD_MEMORY, true, true);
     assertThat(warmUp.isLoaded()).isTrue();
     pass(TICK, true, true);
     assertThat(warmUp.isLoaded()).isFalse();

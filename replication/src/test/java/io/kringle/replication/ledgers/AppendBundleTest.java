@@ -106,7 +106,7 @@ final class AppendBundleTest {
 
   @Test
   void largeAppendsAreSplitIntoRequests() {
-    assertThat(numbers(begin(LEDGERS, 100_000))).containsExactly(1L, 1L, 1L);
+    assertThat(numbers(begin(LEDGERS, 3_000))).containsExactly(1L, 1L, 1L);
     assertThat(requests).containsExactly(2, 1);
   }
 
