@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param tryTimeout the time until the request is resent with the same request id; positive
  * @param isLongPoll whether the receiver may hold the request
  * @param maxExtension how much longer a request to one peer waits while that peer is still
- *     answering earlier requests late; not negative
+ *     answering requests of the same age; not negative
  */
 public record AskOptions(
     Duration timeout, Duration tryTimeout, boolean isLongPoll, Duration maxExtension) {

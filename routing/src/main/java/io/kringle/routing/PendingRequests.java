@@ -16,6 +16,7 @@ import io.kringle.routing.table.RoutingContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -32,7 +33,8 @@ final class PendingRequests {
   private final Map<Long, PendingRequest> requests = new LinkedHashMap<>();
   private final BoundedMap<Id, LateReply> lateReplies = new BoundedMap<>(MAX_SLOW_PEERS);
 
-  private record LateReply(long request, long at) {}
+  /** {@code sentAt} is the start of its request; empty if that had timed out already. */
+  private record LateReply(OptionalLong sentAt, long at) {}
 
   PendingRequests(RoutingContext node, int max) {
     this.node = node;
@@ -62,7 +64,8 @@ final class PendingRequests {
   void replied(Peer from, long request) {
     PendingRequest ask = requests.get(request);
     if (ask == null || ask.isLate()) {
-      lateReplies.putNewest(from.id(), new LateReply(request, node.world.now()));
+      OptionalLong sentAt = ask == null ? OptionalLong.empty() : OptionalLong.of(ask.sentAt());
+      lateReplies.putNewest(from.id(), new LateReply(sentAt, node.world.now()));
     }
   }
 
@@ -163,18 +166,26 @@ final class PendingRequests {
       }
     }
 
+    long sentAt() {
+      return end - options.timeout().toNanos();
+    }
+
     boolean isLate() {
-      return !options.isLongPoll() && end - node.world.now() < options.timeout().toNanos() / 2;
+      return !options.isLongPoll() && isMuchLater(node.world.now());
+    }
+
+    private boolean isMuchLater(long time) {
+      return time - sentAt() > options.timeout().toNanos() / 2;
     }
 
     /**
-     * Restarts the timeout from the peer's latest reply to an earlier request, as TCP does for each
-     * acknowledgement (RFC 6298, section 5.3). The request is then most likely in the peer's queue,
-     * which a repetition would only lengthen.
+     * Restarts the timeout from the peer's latest reply to a request of about this age, as TCP does
+     * for each acknowledgement (RFC 6298, section 5.3). The request is then most likely in the
+     * peer's queue, which a repetition would only lengthen.
      */
     private boolean extend() {
       LateReply latest = routed.kind == Kind.DIRECT ? lateReplies.get(routed.key()) : null;
-      if (latest == null || latest.request() - routed.request >= 0) {
+      if (latest == null || isMuchLater(latest.sentAt().orElse(sentAt()))) {
         return false;
       }
       long now = node.world.now();

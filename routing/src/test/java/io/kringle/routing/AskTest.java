@@ -118,13 +118,15 @@ class AskTest {
   }
 
   @Test
-  void aRequestThatALaterOneHasOvertakenTimesOutAsUsual() {
+  void aLostRequestIsNotExtendedByTheRepliesToMuchLaterOnes() {
     List<Responder> waiting = new ArrayList<>();
-    List<Result<Message>> results = askQueued(2, waiting);
-    ring.run(Duration.ofMillis(700));
-    waiting.get(1).reply(new Word("late"));
-    ring.run(Duration.ofMillis(301));
-    assertThat(results).extracting(Result::isOk).containsExactly(true, false);
+    List<Result<Message>> results = askQueued(1, waiting);
+    for (int i = 1; i <= 4; i++) {
+      asker.router.ask(owner.peer, new Word("later"), new AskOptions(SECOND, SECOND), any -> {});
+      ring.run(Duration.ofMillis(700));
+      waiting.get(i).reply(new Word("late"));
+    }
+    assertThat(results).extracting(Result::isOk).containsExactly(false);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.kringle.node;
 
-
 import io.kringle.Kringle;
 import io.kringle.common.io.Logs;
 import io.kringle.node.spi.FeatureRuntime;

@@ -14,7 +14,8 @@ import java.util.TreeSet;
  * Remembers the last known leaders of the {@value #CAPACITY} most recently used key ranges. An
  * entry may be stale.
  *
- * <p>Invariant: {@code byStart} and {@code byUse} have the same keys, among them the forgotten ones.
+ * <p>Invariant: {@code byStart} and {@code byUse} have the same keys, among them the forgotten
+ * ones.
  */
 public final class LeaderCache {
   static final int CAPACITY = 1_024;

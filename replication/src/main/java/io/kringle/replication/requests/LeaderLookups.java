@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 
 /**
  * Asks for the leaders of ids, with one request for all operations that have the same question. A
- * change of leader affects all operations on its arc at once. With a lookup for each, the new leader
- * would answer them too late, and then their retries, instead of serving.
+ * change of leader affects all operations on its arc at once. With a lookup for each, the new
+ * leader would answer them too late, and then their retries, instead of serving.
  *
  * <p>Invariant: each operation in {@code waiting} has a request in flight, whose timeout is short.
  */

@@ -225,10 +225,7 @@ public final class OperationClient {
   }
 
   void sendAttempt(
-      Peer leader,
-      ClientMessage request,
-      long deadline,
-      Consumer<Result<Message>> done) {
+      Peer leader, ClientMessage request, long deadline, Consumer<Result<Message>> done) {
     Sender<ClientMessage> sender = senders.get(request.getClass());
     if (sender != null) {
       sender.send(leader, request, deadline, done);
@@ -251,7 +248,9 @@ public final class OperationClient {
     }
   }
 
-  /** Returns the options of an attempt, which is not repeated while it waits in a leader's queue. */
+  /**
+   * Returns the options of an attempt, which is not repeated while it waits in a leader's queue.
+   */
   public AskOptions attemptOptions(long deadline) {
     long spare = deadline - node.world.now() - ATTEMPT_TIMEOUT.toNanos();
     return attemptOptions(deadline, ATTEMPT_TIMEOUT)

@@ -52,6 +52,16 @@ class LeaderCacheTest {
   }
 
   @Test
+  void aForgottenArcKeepsItsRangeUntilAMergedOneReplacesIt() {
+    remember(1);
+    cache.forget(STARTS.get(1));
+    assertThat(cache.find(STARTS.get(1))).isEmpty();
+    assertThat(cache.lastArcOf(STARTS.get(1))).contains(new Arc(STARTS.get(1), STARTS.get(2)));
+    cache.remember(new Arc(STARTS.get(0), STARTS.get(2)), LEADER, 0);
+    assertThat(missing(2)).isEmpty();
+  }
+
+  @Test
   void onlyTheFirstRefusalOfAFormerLeaderCallsForALookup() {
     Peer successor = new Peer(Id.ZERO, new Endpoint("host", 2), 1);
     remember(0);

@@ -245,6 +245,9 @@ final class Connection extends ByteToMessageDecoder {
     order = dialOrder;
     phase = handshake.side().isPresent() ? Phase.HANDED_OVER : Phase.OPEN;
     activity.opened();
+    if (isOpen() && peer().isClient()) {
+      Sockets.readOncePerIteration(channel());
+    }
     if (isOpen()
         && context.mayCrossNat(peer())
         && (hello.features() & Handshake.KEEPS_ALIVE) != 0) {

@@ -17,6 +17,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -281,5 +282,17 @@ final class Sockets {
         init.accept(channel);
       }
     };
+  }
+
+  /**
+   * Limits a channel to one read, of at most 64 KiB, in each iteration of the event loop. A node
+   * that has fallen behind its clients would otherwise start ever more requests before it hears its
+   * followers again, and so finish none in time. The others wait in the socket instead.
+   */
+  static void readOncePerIteration(Channel channel) {
+    if (channel.config().getRecvByteBufAllocator()
+        instanceof MaxMessagesRecvByteBufAllocator allocator) {
+      allocator.maxMessagesPerRead(1);
+    }
   }
 }
