@@ -22,6 +22,9 @@ final class CongestionLimit {
   /** The time without calls after which the ring no longer counts as congested. */
   private static final long LAPSE = 60_000_000_000L;
 
+  /** A late call that began this long after the previous one had ended starts a new series. */
+  private static final long CALM = 2_000_000_000L;
+
   /** It has no effect at {@link WindowSize#MIN}. */
   private double limit = WindowSize.MIN;
 
@@ -32,12 +35,19 @@ final class CongestionLimit {
   private double lateShare;
   private long succeededAt;
 
+  /** The ends of the first and of the latest call in a series of late ones. */
+  private long firstLateAt;
+
+  private long lastLateAt;
+
   /** The time of the latest end or probe. */
   private long activeAt;
 
   CongestionLimit(long now) {
     succeededAt = now;
     activeAt = now;
+    firstLateAt = now;
+    lastLateAt = now;
   }
 
   /** Lifts a limit that no recent call has confirmed, as only calls could raise it otherwise. */
@@ -73,6 +83,9 @@ final class CongestionLimit {
     if (!isOk && !(isLate && now - succeededAt >= took)) {
       return;
     }
+    if (isLate && isFirstLateRound(took, now)) {
+      return;
+    }
     lateShare += ((isLate ? 1 : 0) - lateShare) / WEIGHT;
     double fitting = fitting(concurrency, took - base);
     if (!isLate) {
@@ -85,6 +98,18 @@ final class CongestionLimit {
     } else if (lateShare > CONGESTED) {
       limit = Math.max(MIN, Math.min(limit, fitting));
     }
+  }
+
+  /**
+   * A pause, such as an election, makes all calls in progress late at once, however few they are.
+   * Only congestion also delays the calls that begin after the first of those has ended.
+   */
+  private boolean isFirstLateRound(long took, long now) {
+    if (!isInForce() && now - took - lastLateAt >= CALM) {
+      firstLateAt = now;
+    }
+    lastLateAt = now;
+    return !isInForce() && now - took - firstLateAt < 0;
   }
 
   /** Returns the size up to which the window may grow, judged by one success. */

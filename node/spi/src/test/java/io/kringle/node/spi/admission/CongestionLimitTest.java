@@ -6,16 +6,33 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class CongestionLimitTest {
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+  private static void endLate(CongestionLimit limit, long second) {
+    for (int concurrency = 1; concurrency <= 50; concurrency++) {
+      limit.end(concurrency, SECOND, true, second * SECOND);
+    }
+  }
+
+  @Test
+  void pausesDoNotLowerTheLimitButASecondRoundOfLateCallsDoes() {
+    CongestionLimit limit = new CongestionLimit(0);
+    endLate(limit, 10);
+    endLate(limit, 20);
+    assertThat(limit.isInForce()).isFalse();
+    endLate(limit, 21);
+    assertThat(limit.isInForce()).isTrue();
+  }
+
   @Test
   void aLoweredLimitExpiresAfterAMinuteWithoutCalls() {
     CongestionLimit limit = new CongestionLimit(0);
-    for (int i = 0; i < 10; i++) {
-      limit.end(WindowSize.MIN, Duration.ofSeconds(5).toNanos(), true, 0);
-    }
+    endLate(limit, 9);
+    endLate(limit, 10);
 
-    limit.expire(Duration.ofSeconds(59).toNanos());
+    limit.expire(Duration.ofSeconds(69).toNanos());
     assertThat(limit.isInForce()).isTrue();
-    limit.expire(Duration.ofSeconds(61).toNanos());
+    limit.expire(Duration.ofSeconds(71).toNanos());
     assertThat(limit.isInForce()).isFalse();
   }
 }
