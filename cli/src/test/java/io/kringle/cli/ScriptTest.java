@@ -40,9 +40,10 @@ class ScriptTest {
   private static JvmNode node;
   private static ScriptHomes homes;
   private static Path script;
+  private static Run firstRun;
 
   @BeforeAll
-  static void build() throws IOException {
+  static void build() throws IOException, InterruptedException {
     homes = new ScriptHomes(directory.resolve("classes.jar"));
     script = homes.create(directory.resolve("home"));
     node =
@@ -51,6 +52,7 @@ class ScriptTest {
             Duration.ofSeconds(60),
             Main.class.getName(),
             List.of("node", "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"));
+    firstRun = bash("$K --version");
   }
 
   @AfterAll
@@ -231,6 +233,11 @@ class ScriptTest {
     assertThat(run.exit()).isEqualTo(Exit.FAILED);
     assertThat(run.err())
         .contains("kringle: cannot write to standard output: No space left on device\n");
+  }
+
+  @Test
+  void theFirstRunSaysThatItWritesTheClassArchive() {
+    assertThat(firstRun.err()).startsWith("kringle: writing a class archive").hasLineCount(1);
   }
 
   @Test
