@@ -8,8 +8,8 @@
   <property name="rocksdb.linux-aarch64-musl" value="linux-aarch64-musl.so"/>
   <property name="rocksdb.macos-x86_64" value="osx-x86_64.jnilib"/>
   <property name="rocksdb.macos-aarch64" value="osx-arm64.jnilib"/>
-  <property name="epoll.linux-x86_64" value="linux-x86_64"/>
-  <property name="epoll.linux-aarch64" value="linux-aarch_64"/>
+  <property name="netty.linux-x86_64" value="linux-x86_64"/>
+  <property name="netty.linux-aarch64" value="linux-aarch_64"/>
   <!-- gRPC has a private Netty. Without its native libraries, it uses the JDK's TLS and NIO. -->
   <property name="grpc.linux-x86_64" value="x86_64.so"/>
   <property name="grpc.linux-aarch64" value="aarch_64.so"/>
@@ -61,8 +61,8 @@
       <equals arg1="${requested}" arg2="host"/>
     </condition>
     <lookup property="rocksdb" from="rocksdb.${platform}"/>
-    <lookup property="epoll" from="epoll.${platform}"/>
-    <property name="epoll" value="none"/>
+    <lookup property="netty" from="netty.${platform}"/>
+    <property name="netty" value="none"/>
     <lookup property="grpc" from="grpc.${platform}"/>
     <property name="grpc" value="none"/>
     <fail unless="rocksdb"
@@ -112,9 +112,9 @@
           <name name="*grpc-netty-shaded-*.jar"/>
         </not>
         <or>
-          <name name="*-native-epoll-*-${epoll}.jar"/>
+          <name name="*netty-*-${netty}.jar"/>
           <not>
-            <name name="*-native-epoll-*.jar"/>
+            <name regex="netty-(transport-native-epoll|tcnative-boringssl-static)-[^/]*\.jar$"/>
           </not>
         </or>
       </restrict>

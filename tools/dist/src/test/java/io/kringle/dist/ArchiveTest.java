@@ -124,7 +124,8 @@ final class ArchiveTest {
       }
     }
     assertThat(libraries).filteredOn(name -> name.contains("rocksdb")).hasSize(1);
-    for (String kind : List.of("libnetty_transport", "shaded_netty_transport", "tcnative")) {
+    for (String kind :
+        List.of("libnetty_transport", "shaded_netty_transport", "libnetty_tcnative", "tcnative")) {
       assertThat(libraries).filteredOn(name -> name.contains(kind)).hasSizeLessThan(2);
       libraries.removeIf(name -> name.contains(kind));
     }
