@@ -172,8 +172,6 @@ public final class NodeBuilder implements KringleBuilder {
       Optional<Executor> callbacks,
       PayloadTypes payloadTypes,
       Consumer<Kringle> beforeJoin) {
-    // Akka and file channels fail on an interrupted thread. The interrupt is for the caller's wait.
-    boolean wasInterrupted = Thread.interrupted();
     try {
       ProcessPlatform platform = new ProcessPlatform(config, callbacks);
       LiveNode node = new LiveNode(config, platform, payloadTypes);
@@ -192,10 +190,6 @@ public final class NodeBuilder implements KringleBuilder {
               node::cancelStart);
     } catch (KringleException refused) {
       return failed(refused);
-    } finally {
-      if (wasInterrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 

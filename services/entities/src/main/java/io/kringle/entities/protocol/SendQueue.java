@@ -27,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -82,8 +83,8 @@ final class SendQueue {
     boolean isInDoubt;
     boolean isCancelled;
 
-    /** The sum of its pauses for lack of a host. A slow or changing owner uses up none of them. */
-    Duration awaitedHost = Duration.ZERO;
+    /** When it was first rejected for lack of a host. */
+    OptionalLong unhostedSince = OptionalLong.empty();
 
     Timer expiry = Timer.NONE;
 
@@ -232,8 +233,9 @@ final class SendQueue {
   }
 
   private boolean mayAwaitHost(PendingCommand call) {
-    call.awaitedHost = call.awaitedHost.plus(pause);
-    return call.awaitedHost.compareTo(Hosts.MAX_WAIT) <= 0
+    long since = call.unhostedSince.orElse(client.world.now());
+    call.unhostedSince = OptionalLong.of(since);
+    return client.world.now() - since < Hosts.MAX_WAIT.toNanos()
         && left(call).compareTo(pause.multipliedBy(2)) > 0
         && hasTimeToRetry(call);
   }
