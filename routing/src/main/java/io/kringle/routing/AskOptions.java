@@ -25,6 +25,9 @@ public record AskOptions(
               + " and "
               + tryTimeout);
     }
+    if (maxExtension.isNegative()) {
+      throw new IllegalArgumentException("the extension must not be negative, was " + maxExtension);
+    }
   }
 
   /** Creates the options of a request that is no long poll. */

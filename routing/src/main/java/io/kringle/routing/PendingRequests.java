@@ -33,8 +33,8 @@ final class PendingRequests {
   private final Map<Long, PendingRequest> requests = new LinkedHashMap<>();
   private final BoundedMap<Id, LateReply> lateReplies = new BoundedMap<>(MAX_SLOW_PEERS);
 
-  /** {@code sentAt} is the start of its request; empty if that had timed out already. */
-  private record LateReply(OptionalLong sentAt, long at) {}
+  /** {@code sentAt} is the start of the request; empty if it had timed out or was answered. */
+  private record LateReply(long request, OptionalLong sentAt, long at) {}
 
   PendingRequests(RoutingContext node, int max) {
     this.node = node;
@@ -65,7 +65,7 @@ final class PendingRequests {
     PendingRequest ask = requests.get(request);
     if (ask == null || ask.isLate()) {
       OptionalLong sentAt = ask == null ? OptionalLong.empty() : OptionalLong.of(ask.sentAt());
-      lateReplies.putNewest(from.id(), new LateReply(sentAt, node.world.now()));
+      lateReplies.putNewest(from.id(), new LateReply(request, sentAt, node.world.now()));
     }
   }
 
@@ -178,6 +178,13 @@ final class PendingRequests {
       return time - sentAt() > options.timeout().toNanos() / 2;
     }
 
+    /** Without its start, only the sequential id tells the age of the reply's request. */
+    private boolean hasOvertaken(LateReply reply) {
+      return reply.sentAt().isPresent()
+          ? isMuchLater(reply.sentAt().getAsLong())
+          : reply.request() - routed.request > 0;
+    }
+
     /**
      * Restarts the timeout from the peer's latest reply to a request of about this age, as TCP does
      * for each acknowledgement (RFC 6298, section 5.3). The request is then most likely in the
@@ -185,7 +192,7 @@ final class PendingRequests {
      */
     private boolean extend() {
       LateReply latest = routed.kind == Kind.DIRECT ? lateReplies.get(routed.key()) : null;
-      if (latest == null || isMuchLater(latest.sentAt().orElse(sentAt()))) {
+      if (latest == null || hasOvertaken(latest)) {
         return false;
       }
       long now = node.world.now();

@@ -130,6 +130,19 @@ class AskTest {
   }
 
   @Test
+  void aLostRequestIsNotExtendedByDuplicateRepliesToLaterOnes() {
+    ring.simulation.network().duplicate(1);
+    List<Responder> waiting = new ArrayList<>();
+    List<Result<Message>> results = askQueued(1, waiting);
+    for (int i = 1; i <= 6; i++) {
+      asker.router.ask(owner.peer, new Word("later"), AskOptions.DEFAULT, any -> {});
+      ring.run(Duration.ofMillis(200));
+      waiting.get(i).reply(new Word("in time"));
+    }
+    assertThat(results).extracting(Result::isOk).containsExactly(false);
+  }
+
+  @Test
   void anExtendedRequestTimesOutOnceItsPeerFallsSilent() {
     List<Responder> waiting = new ArrayList<>();
     List<Result<Message>> results = askQueued(2, waiting);

@@ -134,7 +134,7 @@ final class Demo {
     DemoCounter counter = new DemoCounter("counter");
     List<NodeClient> nodes = ring.clients();
     counter.create(nodes.get(0));
-    BoundedOperations updates = new BoundedOperations(expected);
+    BoundedOperations updates = new BoundedOperations(NODES);
     for (int i = 0; i < expected; i++) {
       NodeClient node = nodes.get(i % nodes.size());
       updates.submit(() -> counter.increment(node));

@@ -209,6 +209,12 @@ final class RingWalk {
       accept(node);
     } else if (!responses.containsKey(peer.id())) {
       silent.putIfAbsent(peer.id(), peer);
+      // A client that has heard from nobody may have stalled itself, and has nothing to report yet.
+      if (responses.isEmpty()
+          && reply instanceof Result.Failed<Message> failed
+          && failed.failure().kind() == Failure.Kind.TIMEOUT) {
+        waiting.add(peer);
+      }
     }
     if (responses.containsKey(peer.id()) || inFlight.getOrDefault(peer.id(), List.of()).isEmpty()) {
       release(peer.id());

@@ -1,8 +1,11 @@
 package io.kringle.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.kringle.Kringle;
+import io.kringle.KringleBuilder;
+import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.FreeAddresses;
@@ -25,5 +28,19 @@ class AbandonedStartTest {
     assertThat(start.toCompletableFuture().cancel(false)).isTrue();
 
     Await.await().until(begun.join().ended().toCompletableFuture()::isDone);
+  }
+
+  @Test
+  void aStartOnAnInterruptedThreadEndsLikeAnInterruptedWait() {
+    KringleBuilder builder = Kringle.builder().seeds(FreeAddresses.one());
+    Thread.currentThread().interrupt();
+
+    Throwable thrown = catchThrowable(builder::startAndWait);
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(thrown)
+        .isInstanceOfSatisfying(
+            KringleException.class,
+            failure -> assertThat(failure.kind()).isEqualTo(KringleException.Kind.OUTCOME_UNKNOWN));
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.Kringle;
 import io.kringle.MemberList;
 import io.kringle.RingMember;
 import io.kringle.RingMember.State;
@@ -12,11 +13,12 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A walk that hears of one member at two addresses. */
+/** Walks in which members are silent, or named at two addresses. */
 final class RingWalkTest {
   private static final DescribeNode REQUEST = DescribeNode.ALL;
 
@@ -40,6 +42,18 @@ final class RingWalkTest {
 
     assertThat(walk(node, List.of(old, current), List.of(current)))
         .containsExactly(State.UP, State.STOPPED);
+  }
+
+  @Test
+  void aClientThatHearsFromNobodyAsksAgain() {
+    Kringle client = ring.addClient();
+    ring.simulation().pause(ring.id(0), Duration.ofMillis(1_500));
+    ring.simulation().pause(ring.id(1), Duration.ofMillis(1_500));
+
+    MemberList list = ring.get(client.members().list());
+
+    assertThat(list.partial()).isFalse();
+    assertThat(list.members()).extracting(RingMember::state).containsExactly(State.UP, State.UP);
   }
 
   private NodeDescription describe() {

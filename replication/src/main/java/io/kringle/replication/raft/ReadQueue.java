@@ -26,6 +26,7 @@ public final class ReadQueue {
   private long roundForAll;
 
   private boolean wanted;
+  private boolean hasEnded;
 
   private record Waiting(
       long round, long index, String payer, Read request, Consumer<ClientMessage.Reply> done) {}
@@ -42,6 +43,10 @@ public final class ReadQueue {
 
   /** Adds a read, which also waits until {@code index}, the current commit index, is applied. */
   public void add(Read request, long index, Consumer<ClientMessage.Reply> done) {
+    if (hasEnded) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return;
+    }
     String payer = shares.payer(1, caller);
     if (!shares.admits(payer, 1)) {
       done.accept(new ClientMessage.Busy());
@@ -118,8 +123,9 @@ public final class ReadQueue {
     return first;
   }
 
-  /** Redirects all reads after a step-down. */
+  /** Redirects all reads after a step-down, also those that are added later. */
   public void end() {
+    hasEnded = true;
     while (!waiting.isEmpty()) {
       removeFirst().done().accept(ClientMessage.NotLeader.UNKNOWN);
     }

@@ -39,6 +39,10 @@ public final class LeaderCache {
       dropForgottenWithin(arc);
     }
     byStart.add(arc.from());
+    update(arc, leader, applied);
+  }
+
+  private void update(Arc arc, Peer leader, long applied) {
     byUse.put(arc.from(), new Known(arc, leader, applied));
   }
 
@@ -71,7 +75,7 @@ public final class LeaderCache {
   }
 
   public void advance(Id id, long applied) {
-    find(id).ifPresent(known -> remember(known.arc(), known.leader(), applied));
+    find(id).ifPresent(known -> update(known.arc(), known.leader(), applied));
   }
 
   /**
@@ -88,7 +92,7 @@ public final class LeaderCache {
     }
     if (known.isPresent()
         && successor.filter(each -> !each.id().equals(refusing.id())).isPresent()) {
-      remember(known.get().arc(), successor.get(), 0);
+      update(known.get().arc(), successor.get(), 0);
     } else {
       forget(id);
     }

@@ -20,7 +20,8 @@ import java.util.function.Consumer;
  * change of leader affects all operations on its arc at once. With a lookup for each, the new
  * leader would answer them too late, and then their retries, instead of serving.
  *
- * <p>Invariant: each operation in {@code waiting} has a request in flight, whose timeout is short.
+ * <p>Invariant: each operation in {@code waiting} has a request in flight. That request has the
+ * timeouts of its first operation, so it ends by that operation's deadline.
  */
 final class LeaderLookups {
   private final Routing routing;

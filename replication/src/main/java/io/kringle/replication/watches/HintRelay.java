@@ -50,7 +50,7 @@ final class HintRelay {
   private final Map<Subscriber, Subscription> subscriptions = new LinkedHashMap<>();
   private Optional<TimedReport> latest = Optional.empty();
 
-  /** What the latest report was collected for. */
+  /** The demand that the latest report covers. */
   private HintDemand covered = HintDemand.NONE;
 
   private long bytes;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.common.Bytes;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.WatchTarget;
+import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.FakeRouting;
 import io.kringle.replication.watches.HintMessage.ArcReport;
@@ -46,12 +47,15 @@ final class HubTest {
     cluster.tap = message -> sent.add(body(message));
   }
 
-  private Cluster.Node leaderOf(Id id) {
+  private RaftGroup groupOf(Id id) {
     return cluster.leaders().stream()
         .filter(group -> group.replica.range().contains(id))
-        .map(group -> cluster.node(group.replica.node.self()))
         .findFirst()
         .orElseThrow();
+  }
+
+  private Cluster.Node leaderOf(Id id) {
+    return cluster.node(groupOf(id).replica.node.self());
   }
 
   private Message body(Message message) {
@@ -149,6 +153,24 @@ final class HubTest {
     hub.kill();
     lose(message -> false);
     cluster.run(RESTING);
+
+    assertThat(observer.value(key)).isEqualTo("v");
+  }
+
+  @Test
+  void aHubGoesOnReportingIfItsTermEndsWhileItWaitsForTheTree() {
+    WatchObserver observer = resting(WatchTarget.prefix(DIRECTORY));
+    RaftGroup group = groupOf(HUB.centre());
+    Predicate<Message> isFetch =
+        each -> each instanceof Subscribe it && it.subscriber().equals(Optional.of(HUB));
+    assertThat(cluster.run(() -> sent.stream().anyMatch(isFetch), RESTING)).isTrue();
+    group.follow(group.replica.term(), Optional.empty());
+    cluster.run(Duration.ofSeconds(4));
+
+    lose(Notify.class::isInstance);
+    String key = keyElsewhere(DIRECTORY);
+    watcher.put(key, "v");
+    cluster.run(Duration.ofSeconds(5));
 
     assertThat(observer.value(key)).isEqualTo("v");
   }

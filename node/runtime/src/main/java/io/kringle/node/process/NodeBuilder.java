@@ -172,6 +172,8 @@ public final class NodeBuilder implements KringleBuilder {
       Optional<Executor> callbacks,
       PayloadTypes payloadTypes,
       Consumer<Kringle> beforeJoin) {
+    // Akka and file channels fail on an interrupted thread. The interrupt is for the caller's wait.
+    boolean wasInterrupted = Thread.interrupted();
     try {
       ProcessPlatform platform = new ProcessPlatform(config, callbacks);
       LiveNode node = new LiveNode(config, platform, payloadTypes);
@@ -190,6 +192,10 @@ public final class NodeBuilder implements KringleBuilder {
               node::cancelStart);
     } catch (KringleException refused) {
       return failed(refused);
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

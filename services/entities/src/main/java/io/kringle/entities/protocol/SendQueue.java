@@ -27,7 +27,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -83,8 +82,8 @@ final class SendQueue {
     boolean isInDoubt;
     boolean isCancelled;
 
-    /** When it was first rejected for lack of a host. */
-    OptionalLong unhostedSince = OptionalLong.empty();
+    /** The sum of its pauses for lack of a host. A slow or changing owner uses up none of them. */
+    Duration awaitedHost = Duration.ZERO;
 
     Timer expiry = Timer.NONE;
 
@@ -233,9 +232,8 @@ final class SendQueue {
   }
 
   private boolean mayAwaitHost(PendingCommand call) {
-    long since = call.unhostedSince.orElse(client.world.now());
-    call.unhostedSince = OptionalLong.of(since);
-    return client.world.now() - since < Hosts.MAX_WAIT.toNanos()
+    call.awaitedHost = call.awaitedHost.plus(pause);
+    return call.awaitedHost.compareTo(Hosts.MAX_WAIT) <= 0
         && left(call).compareTo(pause.multipliedBy(2)) > 0
         && hasTimeToRetry(call);
   }

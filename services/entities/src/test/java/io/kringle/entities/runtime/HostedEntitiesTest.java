@@ -30,6 +30,7 @@ import io.kringle.entities.runtime.Accounts.Transfer;
 import io.kringle.node.spi.hosts.Hosts;
 import io.kringle.ring.Message;
 import io.kringle.testing.RingInspector;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +96,20 @@ final class HostedEntitiesTest extends AccountRing {
     run(0.5);
     assertThat(balance(0, "bob")).isEqualTo(5);
     assertThat(actions(owner("ann"))).isEmpty();
+  }
+
+  @Test
+  void aStalledOwnerDoesNotUseUpTheWaitForAHost() {
+    int host = addClient();
+    int caller = addClient();
+    KringleFuture<Long> call =
+        account(caller, "ann").ask(new Deposit(1), CallOptions.timeout(Duration.ofSeconds(30)));
+    run(2.2);
+    ring.pause(owner("ann"), Duration.ofSeconds(2));
+    run(2.3);
+    ring.node(host).entities().register(accounts.definition());
+
+    assertThat(get(call)).isEqualTo(1);
   }
 
   @Test

@@ -71,6 +71,8 @@ final class LiveSagas extends WorkerRuntime implements KringleSagas, SagaListing
   }
 
   private static List<String> names(MemberList ring) {
+    // First, so that the error of an incomplete listing names the sagas.
+    List<String> names = ring.resources(Sagas.RESOURCE);
     List<String> unreadable = ring.resources(Sagas.UNREADABLE);
     if (!unreadable.isEmpty()) {
       throw new KringleException(
@@ -79,6 +81,6 @@ final class LiveSagas extends WorkerRuntime implements KringleSagas, SagaListing
               + unreadable.get(0)
               + " is suspended and its name is unreadable; see 'kringle status'");
     }
-    return ring.resources(Sagas.RESOURCE);
+    return names;
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.workloads.tasks;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.node.spi.Envelope;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Codec;
@@ -79,7 +80,7 @@ final class ClaimChecker extends ForwardingCollections {
 
   /** A body is a JSON string, and the drivers use no character that needs an escape. */
   private static String text(Bytes body) {
-    return body.toUtf8().replace("\"", "");
+    return Bytes.of(Envelope.open(body).payload()).toUtf8().replace("\"", "");
   }
 
   private void removed(Id collection, Bytes item) {

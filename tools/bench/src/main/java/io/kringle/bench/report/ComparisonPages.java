@@ -66,7 +66,7 @@ public final class ComparisonPages {
 
     ComparisonPages pages = new ComparisonPages(results);
     Path readme = root.resolve("README.md");
-    files.put(readme, fill(Files.readString(readme), "losses", pages.losses(Criterion.ALL)));
+    files.put(readme, fill(Files.readString(readme), "summary", pages.summary(Criterion.ALL)));
     Path page = root.resolve("docs/benchmarks.md");
     String text = fill(Files.readString(page), "verdict", pages.verdict(Criterion.ALL));
     text = fill(text, "costs", pages.table(Criterion.COSTS));
@@ -91,11 +91,15 @@ public final class ComparisonPages {
         other -> Stream.of(Outcome.values()).map(outcome -> figures(other, criteria, outcome)));
   }
 
-  /** Lists every figure in which another system is better, beside what that system promises. */
-  String losses(List<Criterion> criteria) {
+  /** Lists each system's promise, and every figure in which Kringle is better or worse. */
+  String summary(List<Criterion> criteria) {
     return rivals(
-        "| system | its promise, as measured | where it beats Kringle |\n|---|---|---|\n",
-        other -> Stream.of(promise(other), figures(other, criteria, Outcome.WORSE)));
+        "| system | its promise | Kringle is better | Kringle is worse |\n|---|---|---|---|\n",
+        other ->
+            Stream.of(
+                promise(other),
+                figures(other, criteria, Outcome.BETTER),
+                figures(other, criteria, Outcome.WORSE)));
   }
 
   private static String promise(Contender system) {

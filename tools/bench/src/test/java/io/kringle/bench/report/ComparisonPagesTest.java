@@ -59,7 +59,7 @@ final class ComparisonPagesTest {
   }
 
   @Test
-  void theLossesIncludeYcsbAndCompareOnlyWithinASetup() {
+  void theSummaryHasWinsAndLossesAndComparesOnlyWithinASetup() {
     ComparisonResults results =
         new ComparisonResults(
             List.of(
@@ -68,9 +68,9 @@ final class ComparisonPagesTest {
                 row("redis", "ycsb-a", "rate", 2000),
                 row("hazelcast", "ycsb-a", "rate", 2000)));
 
-    assertThat(new ComparisonPages(results).losses(Criterion.ALL))
-        .containsPattern("Redis.*\\| YCSB A 2× \\|")
-        .containsPattern("Hazelcast.*\\| – \\|");
+    assertThat(new ComparisonPages(results).summary(Criterion.ALL))
+        .containsPattern("Redis.*\\| – \\| YCSB A 2× \\|")
+        .containsPattern("Hazelcast.*\\| YCSB A 4.5× \\| – \\|");
   }
 
   @Test
