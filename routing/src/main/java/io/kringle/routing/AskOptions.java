@@ -10,9 +10,16 @@ import java.time.Duration;
  * @param isLongPoll whether the receiver may hold the request
  * @param maxExtension how much longer a request to one peer waits while that peer is still
  *     answering requests of the same age; not negative
+ * @param isAtMostOnce whether only the first attempt of a request to one peer may reach a handler.
+ *     The others fetch its response, so that none comes from a later run of the peer. If they fail,
+ *     the request fails with {@code UNAVAILABLE}, as after a lost connection
  */
 public record AskOptions(
-    Duration timeout, Duration tryTimeout, boolean isLongPoll, Duration maxExtension) {
+    Duration timeout,
+    Duration tryTimeout,
+    boolean isLongPoll,
+    Duration maxExtension,
+    boolean isAtMostOnce) {
   /** Five seconds in total, with a retry each second. */
   public static final AskOptions DEFAULT =
       new AskOptions(Duration.ofSeconds(5), Duration.ofSeconds(1));
@@ -32,17 +39,22 @@ public record AskOptions(
 
   /** Creates the options of a request that is no long poll. */
   public AskOptions(Duration timeout, Duration tryTimeout) {
-    this(timeout, tryTimeout, false, Duration.ZERO);
+    this(timeout, tryTimeout, false, Duration.ZERO, false);
   }
 
   /** Returns these options for a long poll. */
   public AskOptions asLongPoll() {
-    return new AskOptions(timeout, tryTimeout, true, maxExtension);
+    return new AskOptions(timeout, tryTimeout, true, maxExtension, isAtMostOnce);
   }
 
   /** Returns these options with a {@link #maxExtension}. */
   public AskOptions extendedByUpTo(Duration extension) {
-    return new AskOptions(timeout, tryTimeout, isLongPoll, extension);
+    return new AskOptions(timeout, tryTimeout, isLongPoll, extension, isAtMostOnce);
+  }
+
+  /** Returns these options with {@link #isAtMostOnce}. */
+  public AskOptions atMostOnce() {
+    return new AskOptions(timeout, tryTimeout, isLongPoll, maxExtension, true);
   }
 
   /** Returns options with this total timeout, and a retry each second. */

@@ -115,7 +115,7 @@ final class Forwarder implements RingListener {
    */
   void received(Peer from, Hop hop) {
     RoutedMessage routed = RoutedMessage.brought(from, hop);
-    if (hop.kind() == Kind.DIRECT) {
+    if (hop.kind() == Kind.DIRECT || hop.kind() == Kind.FOLLOW_UP) {
       if (hop.sequence() != RoutedMessage.NO_HOP) {
         acknowledgements.oweUnlessAnswered(from, hop.sequence());
       }

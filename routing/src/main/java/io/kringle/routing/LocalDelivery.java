@@ -65,6 +65,10 @@ final class LocalDelivery implements RingListener {
     if (isCopy) {
       return;
     }
+    if (routed.kind == Kind.FOLLOW_UP) {
+      refuse(routed, Failure.Kind.UNAVAILABLE, self + " has restarted, or the request was lost");
+      return;
+    }
     Responder responder = isRemembered ? begin(routed) : new OriginResponder(routed, false);
     Message message;
     try {

@@ -72,7 +72,13 @@ final class PendingRequests {
   /** Completes a request with its reply or remote failure. */
   void answered(long request, Result<Bytes> answer) {
     PendingRequest ask = requests.remove(request);
-    if (ask != null) {
+    if (ask == null) {
+      return;
+    }
+    if (ask.routed.isFollowUp && answer instanceof Result.Failed<Bytes> failed) {
+      // It may be the refusal of the follow-up, which says nothing about the first attempt.
+      ask.end(Result.failed(Failure.Kind.UNAVAILABLE, failed.failure().message()));
+    } else {
       ask.end(answer.then(this::decode));
     }
   }
@@ -156,6 +162,7 @@ final class PendingRequests {
     protected void expire() {
       if (node.world.now() - end < 0) {
         routed = routed.again();
+        routed.isFollowUp = options.isAtMostOnce() && routed.kind == Kind.DIRECT;
         tryNow();
       } else if (!extend()) {
         requests.remove(routed.request);

@@ -28,6 +28,9 @@ final class RoutedMessage {
   /** Whether the next hop must be acknowledged. Only a request to one peer can do without. */
   boolean needsAck = true;
 
+  /** Whether this attempt is sent as a {@link Kind#FOLLOW_UP}. */
+  boolean isFollowUp;
+
   /** The hop that brought the message here, or {@link #NO_HOP}. */
   final long sequence;
 

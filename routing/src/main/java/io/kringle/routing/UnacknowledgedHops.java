@@ -5,6 +5,7 @@ import io.kringle.common.Invariant;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.routing.messages.RoutingMessage.Hop;
+import io.kringle.routing.messages.RoutingMessage.Kind;
 import io.kringle.routing.table.RoutingContext;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,7 +52,7 @@ final class UnacknowledgedHops {
     Hop hop =
         new Hop(
             sequence,
-            routed.kind,
+            routed.isFollowUp ? Kind.FOLLOW_UP : routed.kind,
             routed.key(),
             routed.origin,
             routed.request,

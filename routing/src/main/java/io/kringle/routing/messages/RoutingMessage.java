@@ -28,7 +28,9 @@ public sealed interface RoutingMessage extends Message {
     /** A request to the owner of a key. */
     ASK,
     /** A request to one peer. */
-    DIRECT
+    DIRECT,
+    /** A repetition of a {@link #DIRECT} request that must not be handled if it is new. */
+    FOLLOW_UP
   }
 
   /**

@@ -162,7 +162,7 @@ final class SendQueue {
     client.routing.ask(
         owner,
         request,
-        AskOptions.within(left),
+        AskOptions.within(left).atMostOnce(),
         result -> {
           if (call.attempts == attempt && call.destination != null) {
             answered(call, owner, result);
