@@ -110,6 +110,23 @@ final class DurableCommandsTest extends AccountRing {
   }
 
   @Test
+  void ownerThatRestartsUnnoticedCannotDenyAnEffect() {
+    int owner = owner("ann");
+    int caller = addClient();
+    get(account(caller, "ann").ask(new Deposit(1)));
+    IntStream.range(0, 3).forEach(node -> ring.slowDisk(node, Duration.ofMillis(500)));
+    KringleFuture<Long> lost = account(caller, "ann").ask(new Deposit(2));
+    run(0.3);
+    IntStream.range(0, 3).forEach(ring::vanish);
+    ring.restart(owner);
+
+    assertThatExceptionOfType(KringleException.class)
+        .isThrownBy(() -> get(lost))
+        .extracting(KringleException::kind)
+        .isIn(KringleException.Kind.TIMEOUT, KringleException.Kind.OUTCOME_UNKNOWN);
+  }
+
+  @Test
   void isolatedActivationAnswersNothingFromItsCache() {
     int owner = owner("ann");
     int caller = other("ann");
