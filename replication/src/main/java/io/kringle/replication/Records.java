@@ -123,8 +123,11 @@ public interface Records {
   /** Asks the leader of a key for the status of its arc. */
   void locate(String key, Duration timeout, Consumer<Result<ArcStatus>> done);
 
-  /** Returns the status of each local replica. */
+  /** Returns the status of each local replica, with zero as its number of records. */
   List<ArcStatus> arcs();
+
+  /** Like {@link #arcs}, with the numbers of records. Counting holds up a busy node. */
+  List<ArcStatus> countedArcs();
 
   /** The parts of a record that {@link #readAttached} returns. Each includes the previous one. */
   enum Parts {

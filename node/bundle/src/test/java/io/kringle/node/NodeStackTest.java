@@ -14,6 +14,7 @@ import io.kringle.common.Result;
 import io.kringle.node.config.StackConfig;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.runtime.TopicsLayer;
+import io.kringle.replication.ArcStorage;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
@@ -27,6 +28,8 @@ import io.kringle.store.protocol.UpdateOptions;
 import io.kringle.store.runtime.StoreLayer;
 import io.kringle.testkit.SimulatedNode;
 import io.kringle.testkit.Simulation;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +58,7 @@ class NodeStackTest {
     private World present;
     private NodeStack stack;
     private boolean active;
+    private int counts;
 
     Node(int number) {
       peer = new Peer(Id.ofKey("node " + number), new Endpoint("node" + number, 7400), number);
@@ -76,7 +80,18 @@ class NodeStackTest {
 
     private NodeStack assemble(World world) {
       return new NodeStack(
-          world, new KryoCodec(Schemas.all()), peer, StackConfig.DEFAULT, storage, remembered);
+          world, new KryoCodec(Schemas.all()), peer, StackConfig.DEFAULT, observed(), remembered);
+    }
+
+    private ArcStorage observed() {
+      InvocationHandler counting =
+          (proxy, method, arguments) -> {
+            counts += method.getName().equals("count") ? 1 : 0;
+            return method.invoke(storage, arguments);
+          };
+      return (ArcStorage)
+          Proxy.newProxyInstance(
+              ArcStorage.class.getClassLoader(), new Class<?>[] {ArcStorage.class}, counting);
     }
 
     void entered(Result<Id> result) {
@@ -144,6 +159,22 @@ class NodeStackTest {
       assertThat(get((i + 2) % 5, "key" + i).value()).contains(Bytes.utf8("value" + i));
     }
     assertThat(nodes).allMatch(node -> !node.stack.records().arcs().isEmpty());
+  }
+
+  @Test
+  void probesAndMetricsDoNotCountRecords() {
+    ring(3);
+    put(0, "key", "value");
+    simulation.run(Duration.ofSeconds(2));
+    Node node = nodes.get(0);
+    node.counts = 0;
+
+    node.stack.health();
+    node.stack.metrics();
+
+    assertThat(node.counts).isZero();
+    assertThat(node.stack.records().countedArcs()).anyMatch(arc -> arc.records() > 0);
+    assertThat(node.counts).isPositive();
   }
 
   @Test

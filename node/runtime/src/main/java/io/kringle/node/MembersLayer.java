@@ -189,7 +189,7 @@ final class MembersLayer implements Layer, RingListener {
         leaves.successor(),
         leaves.clockwise(),
         leaves.counterClockwise(),
-        node.records().arcs().stream().map(arc -> arc.visibleTo(grant)).toList(),
+        node.records().countedArcs().stream().map(arc -> arc.visibleTo(grant)).toList(),
         profile(),
         farewells.keySet().stream().filter(peer -> farewells.get(peer) == State.STOPPED).toList(),
         resources,

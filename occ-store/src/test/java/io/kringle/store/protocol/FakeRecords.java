@@ -298,4 +298,9 @@ final class FakeRecords implements Records {
   public List<ArcStatus> arcs() {
     return List.of();
   }
+
+  @Override
+  public List<ArcStatus> countedArcs() {
+    return List.of();
+  }
 }

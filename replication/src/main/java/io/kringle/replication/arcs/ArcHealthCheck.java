@@ -53,6 +53,11 @@ public final class ArcHealthCheck {
   }
 
   public static ArcStatus status(RaftGroup group) {
+    return status(group, group.tally.of(group.replica.range()));
+  }
+
+  /** Returns the status without counting the records. */
+  public static ArcStatus status(RaftGroup group, long records) {
     Replica replica = group.replica;
     Configuration newest = replica.configuration();
     return new ArcStatus(
@@ -62,7 +67,7 @@ public final class ArcHealthCheck {
         replica.leader().map(Peer::id),
         newest.voters().stream().map(replica.node::current).toList(),
         newest.learners().stream().map(replica.node::current).toList(),
-        group.tally.of(replica.range()),
+        records,
         replica.applied(),
         lags(group),
         of(group),

@@ -8,8 +8,8 @@ import java.util.function.ToLongFunction;
 
 /**
  * Remembers the estimated number of key-value records in a key range (arc). Every leader lookup
- * returns it in the status, and counting may block the node for a millisecond. A count is reused
- * for a while, unless it is low, and therefore cheap, or the range has changed.
+ * returns it in the status, and counting may block a busy node for tens of milliseconds. A count is
+ * reused for a while, unless it is low, and therefore cheap, or the range has changed.
  */
 public final class RecordTally {
   private static final long CHEAP = 100;

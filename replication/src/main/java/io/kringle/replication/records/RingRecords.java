@@ -16,6 +16,7 @@ import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.ArcHealthCheck;
+import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.context.RequestContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
@@ -31,6 +32,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Validates and executes this node's reads and writes of replicated key-value records. */
 public final class RingRecords implements Records {
@@ -299,9 +301,16 @@ public final class RingRecords implements Records {
 
   @Override
   public List<ArcStatus> arcs() {
-    return client.isMember()
-        ? client.server().groups.all().stream().map(ArcHealthCheck::status).toList()
-        : List.of();
+    return groups().map(group -> ArcHealthCheck.status(group, 0)).toList();
+  }
+
+  @Override
+  public List<ArcStatus> countedArcs() {
+    return groups().map(ArcHealthCheck::status).toList();
+  }
+
+  private Stream<RaftGroup> groups() {
+    return client.isMember() ? client.server().groups.all().stream() : Stream.empty();
   }
 
   // Validation.

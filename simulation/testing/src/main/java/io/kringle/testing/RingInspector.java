@@ -30,7 +30,7 @@ public final class RingInspector {
 
   /** Returns the arcs that a node stores. */
   public static List<ArcStatus> arcs(SimulatedRing<?> ring, int node) {
-    return ring.up(node).instance().stack().records().arcs();
+    return ring.up(node).instance().stack().records().countedArcs();
   }
 
   /** Returns the identity of a member, or the one with which it will start if it is down. */
