@@ -51,6 +51,14 @@ public interface Links {
     return Grant.OPEN;
   }
 
+  /**
+   * Returns a number that differs between two calls if this node may have used more than one access
+   * token from the first call to the second.
+   */
+  default long tokenVersion() {
+    return 0;
+  }
+
   /** Whether a connection to a node is open or being opened. */
   default boolean isConnected(Id peer) {
     return true;

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -66,6 +67,31 @@ class ClientTokensTest {
             .contains("was revoked");
       }
       assertThat(Await.join(rotated.store().increment("rotated", 1))).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void callThatAReplacedTokenHasPermittedIsNotReportedAsDenied() throws IOException {
+    Path file = Files.writeString(directory.resolve("replaced"), ring.token(Role.ADMIN));
+    CompletableFuture<Void> handled = new CompletableFuture<>();
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    try (Kringle client = ring.client("").tokenFile(file).startAndWait();
+        var unused =
+            ring.members()
+                .get(0)
+                .services()
+                .service("slow")
+                .handleAsync(
+                    (request, context) -> {
+                      handled.complete(null);
+                      return response;
+                    })) {
+      var call = client.services().askId(client.id(), "slow", new byte[0], Await.LIMIT);
+      Await.join(handled);
+      Files.writeString(file, ring.token(Role.MONITOR));
+
+      assertThatThrownBy(() -> Await.join(call)).hasMessageContaining("token was replaced");
+      response.complete(new byte[0]);
     }
   }
 

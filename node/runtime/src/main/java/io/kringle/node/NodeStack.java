@@ -51,6 +51,7 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
+import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
@@ -353,6 +354,11 @@ public final class NodeStack extends ContactEvents implements ProtocolStack {
   public void tunnelFailed(Peer peer, String reason) {
     ring.tunnelFailed(peer, reason);
     connectionLost(peer, reason);
+  }
+
+  @Override
+  public Links links() {
+    return world.links();
   }
 
   @Override

@@ -141,7 +141,7 @@ public final class ClientOperation extends Deadline {
           } else if (result.denial().isEmpty()) {
             lost(mine, leader);
           } else if (!finished) {
-            // The token that was denied has not permitted an earlier attempt either.
+            // Only a token that was replaced since can have permitted an earlier attempt.
             finish(Result.failed(result.denial().get()));
           }
         };

@@ -246,6 +246,11 @@ public final class SimulatedNode {
     }
 
     @Override
+    public long tokenVersion() {
+      return simulation.tokenVersion(peer().id());
+    }
+
+    @Override
     public long now() {
       return clock.at(simulation.now());
     }

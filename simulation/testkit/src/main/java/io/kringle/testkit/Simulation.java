@@ -49,6 +49,7 @@ public final class Simulation {
   private final Map<Id, Long> ahead = new LinkedHashMap<>();
 
   private final Map<Id, Grant> grants = new LinkedHashMap<>();
+  private final Map<Id, Long> tokenVersions = new LinkedHashMap<>();
   private final Map<Id, Integer> connectionLimits = new LinkedHashMap<>();
   private final Map<Id, Integer> places = new LinkedHashMap<>();
   private final Set<Endpoint> gone = new LinkedHashSet<>();
@@ -140,6 +141,11 @@ public final class Simulation {
   /** Sets the permissions that other nodes see for a client. Default: {@link Grant#OPEN}. */
   public void setGrant(Id client, Grant grant) {
     grants.put(client, grant);
+    tokenVersions.merge(client, 1L, Long::sum);
+  }
+
+  long tokenVersion(Id client) {
+    return tokenVersions.getOrDefault(client, 0L);
   }
 
   /** Limits a node's connections with members from its next start. Default: no limit. */

@@ -140,6 +140,15 @@ final class GuardedRing implements AutoCloseable {
     simulation.setGrant(Id.ofHex(client.id()), grant);
   }
 
+  /** Drops the messages of the member to a client, until {@link #heal}. */
+  void loseResponses(Kringle client) {
+    simulation.network().cut(Id.ofHex(member().id()), Id.ofHex(client.id()));
+  }
+
+  void heal() {
+    simulation.network().heal();
+  }
+
   void run(Duration time) {
     simulation.run(time);
   }

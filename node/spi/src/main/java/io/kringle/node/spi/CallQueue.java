@@ -443,13 +443,16 @@ public final class CallQueue extends FutureFactory {
     public void enter(ProtocolStack stack) {
       index = entered.size();
       entered.add(this);
-      request.accept(
-          stack,
-          result ->
-              answer(
-                  result instanceof Result.Failed<T> failed
-                      ? Result.failed(stack.explain(failed.failure()))
-                      : result));
+      long token = stack.links().tokenVersion();
+      request.accept(stack, result -> answer(reported(stack, token, result)));
+    }
+
+    private Result<T> reported(ProtocolStack stack, long token, Result<T> result) {
+      Result<T> explained =
+          result instanceof Result.Failed<T> failed
+              ? Result.failed(stack.explain(failed.failure()))
+              : result;
+      return token == stack.links().tokenVersion() ? explained : ReplacedToken.correct(explained);
     }
 
     @Override

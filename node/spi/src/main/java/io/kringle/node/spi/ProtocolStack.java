@@ -16,6 +16,7 @@ import io.kringle.replication.timing.SlowLog;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
+import io.kringle.ring.Links;
 import io.kringle.ring.RingView;
 import io.kringle.routing.Routing;
 import java.time.Duration;
@@ -95,6 +96,11 @@ public interface ProtocolStack extends Inbound {
   MetricsSnapshot metrics();
 
   Health health();
+
+  /** Returns the connections of this node. */
+  default Links links() {
+    return Links.NONE;
+  }
 
   /** Adds the members that this node cannot reach to a failure that they may have caused. */
   default Failure explain(Failure failure) {

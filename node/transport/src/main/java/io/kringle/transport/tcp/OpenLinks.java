@@ -31,6 +31,10 @@ final class OpenLinks implements Links {
   private final PeerLinks links;
   private final BoundedMap<Id, List<Endpoint>> hints = BoundedMap.lru(MAX_HINTED);
   private Supplier<List<Endpoint>> ownAddresses = List::of;
+  private long tokenVersion;
+
+  /** The latest generation of the credentials that all connections are known to have. */
+  private int sharedGeneration;
 
   OpenLinks(TransportContext context, PeerLinks links) {
     this.context = context;
@@ -48,6 +52,18 @@ final class OpenLinks implements Links {
   @Override
   public Optional<Link> to(Id peer) {
     return links.current(peer).map(OpenLinks::describe);
+  }
+
+  @Override
+  public long tokenVersion() {
+    int generation = context.authenticator().generation();
+    if (generation != sharedGeneration && context.self().isClient()) {
+      tokenVersion++;
+      if (links.connections.all().stream().noneMatch(each -> each.handshake.proof.isOutdated())) {
+        sharedGeneration = generation;
+      }
+    }
+    return tokenVersion;
   }
 
   @Override
