@@ -56,7 +56,7 @@ public final class ArcHealthCheck {
     return status(group, group.tally.of(group.replica.range()));
   }
 
-  /** Returns the status without counting the records. */
+  /** Returns the status with a given number of records. */
   public static ArcStatus status(RaftGroup group, long records) {
     Replica replica = group.replica;
     Configuration newest = replica.configuration();

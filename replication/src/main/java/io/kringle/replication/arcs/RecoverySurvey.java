@@ -50,7 +50,8 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
     Configuration now = group.replica.configuration();
     ReplicaInfo own = replicaInfo(group);
     return new Recovery(
-        ArcHealthCheck.status(group),
+        // An operator decides by this number, so it is worth waiting for the disk.
+        ArcHealthCheck.status(group, group.replica.node.storage.count(group.replica.range())),
         own.lastIndex(),
         own.lastTerm(),
         own.complete(),
