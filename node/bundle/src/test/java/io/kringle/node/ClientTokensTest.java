@@ -90,7 +90,7 @@ class ClientTokensTest {
       Await.join(handled);
       Files.writeString(file, ring.token(Role.MONITOR));
 
-      assertThatThrownBy(() -> Await.join(call)).hasMessageContaining("token was replaced");
+      assertThatThrownBy(() -> Await.join(call)).hasMessageContaining("credentials changed");
       response.complete(new byte[0]);
     }
   }

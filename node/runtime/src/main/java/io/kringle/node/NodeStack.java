@@ -51,7 +51,6 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
-import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
@@ -85,7 +84,6 @@ import org.jspecify.annotations.Nullable;
  * a client.
  */
 public final class NodeStack extends ContactEvents implements ProtocolStack {
-
   private final World world;
   private final Membership ring;
   private final Router router;
@@ -357,8 +355,8 @@ public final class NodeStack extends ContactEvents implements ProtocolStack {
   }
 
   @Override
-  public Links links() {
-    return world.links();
+  public long tokenVersion() {
+    return world.links().tokenVersion();
   }
 
   @Override

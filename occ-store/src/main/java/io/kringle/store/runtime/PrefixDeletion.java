@@ -118,8 +118,8 @@ final class PrefixDeletion {
 
   private void fail(KringleException cause) {
     String message = "stopped after deleting " + deleted + " keys: " + cause.getMessage();
-    // CLOSED promises that the call had no effect.
-    Kind kind = cause.kind() == Kind.CLOSED ? Kind.OUTCOME_UNKNOWN : cause.kind();
+    boolean deniesEffect = cause.kind() == Kind.CLOSED || cause.kind() == Kind.PERMISSION_DENIED;
+    Kind kind = deniesEffect ? Kind.OUTCOME_UNKNOWN : cause.kind();
     result.completeExceptionally(deleted == 0 ? cause : new KringleException(kind, message, cause));
   }
 }

@@ -10,6 +10,7 @@ import io.kringle.KringleFuture;
 import io.kringle.KringleStore;
 import io.kringle.ScanOptions;
 import io.kringle.StoreWrite;
+import io.kringle.common.access.Grant;
 import io.kringle.testing.SimulatedRing;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -20,7 +21,7 @@ import java.util.Queue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** An operation fails with {@code CLOSED} only if it had no effect. */
+/** An operation fails as closed or denied only if it had no effect. */
 final class ClosedNodeTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
@@ -61,22 +62,33 @@ final class ClosedNodeTest {
 
   @Test
   void prefixDeletionThatIsClosedBetweenPagesFailsWithAnUnknownOutcome() {
+    ring.get(ring.stop(client), MINUTE);
+
+    assertFails(
+        deleteSecondPageThrough(store),
+        Kind.OUTCOME_UNKNOWN,
+        "stopped after deleting 1 keys: the node is closed");
+  }
+
+  @Test
+  void prefixDeletionThatIsDeniedBetweenPagesFailsWithAnUnknownOutcome() {
+    KringleStore denied = ring.get(ring.joined(ring.addClient(Grant.NOTHING)), MINUTE).store();
+
+    assertFails(deleteSecondPageThrough(denied), Kind.OUTCOME_UNKNOWN, "after deleting 1 keys");
+  }
+
+  /** The first page is listed and deleted through the member. */
+  private KringleFuture<?> deleteSecondPageThrough(KringleStore second) {
     member.put("old/1", "value").await();
     member.put("old/2", "value").await();
-    ring.get(ring.stop(client), MINUTE);
-    // The first page is listed and deleted, and the listing of the second finds a closed node.
-    Queue<KringleStore> steps = new ArrayDeque<>(List.of(member, member, store));
-    KringleStore closing =
+    Queue<KringleStore> steps = new ArrayDeque<>(List.of(member, member, second));
+    KringleStore changing =
         (KringleStore)
             Proxy.newProxyInstance(
                 KringleStore.class.getClassLoader(),
                 new Class<?>[] {KringleStore.class},
                 (proxy, method, arguments) -> method.invoke(steps.remove(), arguments));
     ScanOptions options = ScanOptions.prefix("old/").withLimit(1);
-
-    assertFails(
-        PrefixDeletion.start(closing, ((LiveStore) member).calls(), options, true),
-        Kind.OUTCOME_UNKNOWN,
-        "stopped after deleting 1 keys: the node is closed");
+    return PrefixDeletion.start(changing, ((LiveStore) member).calls(), options, true);
   }
 }

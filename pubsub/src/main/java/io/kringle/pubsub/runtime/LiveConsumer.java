@@ -127,9 +127,10 @@ abstract class LiveConsumer {
             || ((kind == KringleException.Kind.UNAVAILABLE
                     || kind == KringleException.Kind.OVERLOADED)
                 && elapsed.compareTo(TopicsConfig.SUBSCRIBE_TIMEOUT.dividedBy(2)) > 0);
-    if (hasTimedOut && !closed) {
+    boolean isInDoubt = kind == KringleException.Kind.OUTCOME_UNKNOWN;
+    if ((hasTimedOut || (isInDoubt && calls.isConnected())) && !closed) {
       reopen();
-    } else if (kind != KringleException.Kind.OUTCOME_UNKNOWN && !closed) {
+    } else if (!isInDoubt && !closed) {
       end(failure);
     }
   }

@@ -8,6 +8,7 @@ import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Completer;
 import io.kringle.node.spi.Mailbox;
+import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.observe.OperationTimers;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -17,6 +18,8 @@ import io.kringle.testkit.Await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -36,6 +39,14 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 final class RestartingSupervisorTest {
+  /** A stack that has only its default methods. */
+  private static final ProtocolStack STACK =
+      (ProtocolStack)
+          Proxy.newProxyInstance(
+              ProtocolStack.class.getClassLoader(),
+              new Class<?>[] {ProtocolStack.class},
+              InvocationHandler::invokeDefault);
+
   private static final Id RING = Id.ofKey("ring");
 
   private final CallQueue calls =
@@ -69,7 +80,7 @@ final class RestartingSupervisorTest {
 
     @Override
     public Mailbox mailbox() {
-      return step -> step.run(null);
+      return step -> step.run(STACK);
     }
 
     @Override

@@ -3,7 +3,9 @@ package io.kringle.node.spi;
 import io.kringle.KringleException;
 import io.kringle.UnfinishedException;
 import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.spi.ClientFailureException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -47,6 +49,26 @@ public final class ApiFailures {
 
   private static KringleException.Kind kind(Failure failure) {
     return KringleException.Kind.valueOf(failure.kind().name());
+  }
+
+  /**
+   * Corrects the result of a call during which a client has replaced its access token. A denial,
+   * also of an item in the list of a batch, becomes an unknown outcome: the earlier token may have
+   * permitted an attempt whose response was lost.
+   */
+  // Justification: a failure has no value, so the list keeps the type of its items.
+  @SuppressWarnings("unchecked")
+  static <T> Result<T> afterTokenChange(Result<T> result) {
+    if (result instanceof Result.Ok<T> ok
+        && ok.value() instanceof List<?> items
+        && items.stream().anyMatch(Result.Failed.class::isInstance)) {
+      return Result.ok((T) items.stream().map(item -> afterTokenChange((Result<?>) item)).toList());
+    }
+    return result
+        .denial()
+        .map(denial -> "the client's credentials changed during the call, and " + denial.message())
+        .map(reason -> Result.<T>failed(Failure.Kind.OUTCOME_UNKNOWN, reason))
+        .orElse(result);
   }
 
   /** Removes the wrappers that dependent stages and futures put around an exception. */

@@ -364,6 +364,11 @@ public final class CallQueue extends FutureFactory {
     loop.execute(() -> failEntered("the node failed and is restarting"));
   }
 
+  /** Whether calls enter the current stack, and do not wait for the next. */
+  public boolean isConnected() {
+    return node != null;
+  }
+
   /** Makes further calls wait for the next stack, and lets the calls in progress finish. */
   public void hold() {
     node = null;
@@ -443,16 +448,8 @@ public final class CallQueue extends FutureFactory {
     public void enter(ProtocolStack stack) {
       index = entered.size();
       entered.add(this);
-      long token = stack.links().tokenVersion();
-      request.accept(stack, result -> answer(reported(stack, token, result)));
-    }
-
-    private Result<T> reported(ProtocolStack stack, long token, Result<T> result) {
-      Result<T> explained =
-          result instanceof Result.Failed<T> failed
-              ? Result.failed(stack.explain(failed.failure()))
-              : result;
-      return token == stack.links().tokenVersion() ? explained : ReplacedToken.correct(explained);
+      long token = stack.tokenVersion();
+      request.accept(stack, result -> answer(stack.reported(result, token)));
     }
 
     @Override

@@ -16,7 +16,6 @@ import io.kringle.replication.timing.SlowLog;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
-import io.kringle.ring.Links;
 import io.kringle.ring.RingView;
 import io.kringle.routing.Routing;
 import java.time.Duration;
@@ -97,9 +96,18 @@ public interface ProtocolStack extends Inbound {
 
   Health health();
 
-  /** Returns the connections of this node. */
-  default Links links() {
-    return Links.NONE;
+  /** Returns the {@link io.kringle.ring.Links#tokenVersion} of this node. */
+  default long tokenVersion() {
+    return 0;
+  }
+
+  /** Returns what to tell the caller of a call that has begun at a {@link #tokenVersion}. */
+  default <T> Result<T> reported(Result<T> result, long tokenVersion) {
+    Result<T> explained =
+        result instanceof Result.Failed<T> failed
+            ? Result.failed(explain(failed.failure()))
+            : result;
+    return tokenVersion == tokenVersion() ? explained : ApiFailures.afterTokenChange(explained);
   }
 
   /** Adds the members that this node cannot reach to a failure that they may have caused. */
