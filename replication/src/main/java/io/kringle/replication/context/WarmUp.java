@@ -29,6 +29,9 @@ public final class WarmUp {
   /** A cold leader may stall for seconds, during which its load is not over. */
   static final Duration LOAD_MEMORY = Duration.ofSeconds(10);
 
+  /** Long enough for a new leader to compile the code that serves its requests. */
+  static final Duration BACKGROUND_DELAY = Duration.ofSeconds(5);
+
   private final World world;
   private final LongSupplier appliedEntries;
   private final long begunAt;
@@ -62,6 +65,19 @@ public final class WarmUp {
   /** Whether this node's arcs have more writes than a cold node could serve. */
   public boolean isLoaded() {
     return world.now() - loadedUntil < 0 || hasAppliedMany();
+  }
+
+  /** Whether this node is still too slow for the load of its arcs. */
+  public boolean isStrained() {
+    return !isOver && isLoaded();
+  }
+
+  /**
+   * Returns how long a new leader should put off the work that no caller waits for. On a strained
+   * node, it would delay the first requests of the term until they time out.
+   */
+  public Duration backgroundDelay() {
+    return isStrained() ? BACKGROUND_DELAY : Duration.ZERO;
   }
 
   private boolean hasAppliedMany() {

@@ -295,7 +295,7 @@ public final class Replication {
 
   /** Whether this node has just started, and is still too slow for the load of its arcs. */
   public boolean isWarmingUp() {
-    return !node.warmUp.isOver() && node.warmUp.isLoaded();
+    return node.warmUp.isStrained();
   }
 
   /** Returns the setting {@code replicas}. */

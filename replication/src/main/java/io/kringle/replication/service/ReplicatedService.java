@@ -36,12 +36,14 @@ public final class ReplicatedService<S extends ServiceState> {
   private final CollectionKind kind;
   private final ServiceClient client;
   final StateCache<S> states;
+  final RequestDispatcher<S> dispatcher;
 
   ReplicatedService(ServiceHost host, ServiceBuilder<S> definition, ServiceClient client) {
     this.host = host;
     this.kind = definition.kind;
     this.client = client;
     states = new StateCache<>(host, definition, client);
+    dispatcher = new RequestDispatcher<>(host, definition, states);
   }
 
   /**
@@ -61,6 +63,11 @@ public final class ReplicatedService<S extends ServiceState> {
   /** Returns the current term if this node leads a collection, and it is not suspended. */
   public Optional<LeaderTerm> term(Id collection) {
     return host.collections.term(kind.collection(collection));
+  }
+
+  /** Returns whether the visit of the shards that follows a change of leader has yet to begin. */
+  public boolean isLoadDue() {
+    return dispatcher.isLoadDue();
   }
 
   /** Returns whether a collection that this node leads has items, without building its state. */

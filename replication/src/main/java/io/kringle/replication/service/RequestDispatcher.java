@@ -101,8 +101,12 @@ final class RequestDispatcher<S extends ServiceState>
     states.dropEndedTerms();
     if (!definition.fixed.isEmpty()) {
       visited = 0;
-      load.within(Duration.ZERO);
+      load.within(definition.mayDeferLoading ? host.storage().backgroundDelay() : Duration.ZERO);
     }
+  }
+
+  boolean isLoadDue() {
+    return load.isSet();
   }
 
   private void loadFixed() {

@@ -47,6 +47,7 @@ public final class ServiceBuilder<S extends ServiceState> {
   Predicate<Id> isOwn = collection -> true;
   BiPredicate<StoredItems, LeaderTerm> isLoadedAtOnce = (items, term) -> false;
   Runnable afterLoadingAtOnce = () -> {};
+  boolean mayDeferLoading;
   Consumer<ServiceContext> loaderReads = context -> context.stored().page("", PREFETCH_BYTES);
   BiConsumer<LeaderRequest<?>, ItemPrefetcher> requestReads = (request, items) -> {};
   BiConsumer<Id, LeaderRequest<?>> otherReads = (collection, request) -> {};
@@ -237,6 +238,15 @@ public final class ServiceBuilder<S extends ServiceState> {
   }
 
   /**
+   * Lets a leader that has just started under load visit the shards a few seconds after its term
+   * starts. A request still loads its shard at once.
+   */
+  public ServiceBuilder<S> mayDeferLoading() {
+    mayDeferLoading = true;
+    return this;
+  }
+
+  /**
    * Defines the {@linkplain ItemLoader#isLoaded dry run} for a collection whose state is not built
    * yet. The default reads its first megabyte.
    *
@@ -277,8 +287,7 @@ public final class ServiceBuilder<S extends ServiceState> {
   public ReplicatedService<S> start(ServiceHost host) {
     ServiceClient client = new ServiceClient(host, kind, this::mode);
     ReplicatedService<S> service = new ReplicatedService<>(host, this, client);
-    RequestDispatcher<S> dispatcher = new RequestDispatcher<>(host, this, service.states);
-    host.collections.register(kind, dispatcher, dispatcher);
+    host.collections.register(kind, service.dispatcher, service.dispatcher);
     host.clients.put(kind, client);
     return service;
   }

@@ -16,6 +16,7 @@ import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.service.ClientIdentities;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.ForwardingWorld;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
@@ -128,6 +129,9 @@ public final class Cluster {
     /** How often it was told that its disk is an old copy. */
     int timesOutdated;
 
+    /** Whether its JVM never stops compiling, from the next start on. */
+    public boolean isCompiling;
+
     public FakeRing ring;
     public Replication replication;
     public FakeRouting routing;
@@ -155,8 +159,17 @@ public final class Cluster {
       }
     }
 
+    private World compiling(World bare) {
+      return new ForwardingWorld(bare) {
+        @Override
+        public Duration compilationTime() {
+          return Duration.ofNanos(simulation.now());
+        }
+      };
+    }
+
     private Inbound assemble(World bare) {
-      world = new CheckedWorld(bare, this::check);
+      world = new CheckedWorld(isCompiling ? compiling(bare) : bare, this::check);
       routing = new FakeRouting(world, codec, ring, key -> closest(this, key));
 
       replication = new Replication(world, codec, ring, routing, config, disk.open(world));

@@ -202,6 +202,11 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
   }
 
   @Override
+  public Duration backgroundDelay() {
+    return node.warmUp.backgroundDelay();
+  }
+
+  @Override
   public StorageSpace space() {
     return node.space();
   }

@@ -112,6 +112,7 @@ final class CatalogServer {
                 "the blob catalog",
                 (items, term) -> isEnabled && !items.page("", 1).isEmpty())
             .afterLoadingAtOnce(this::examineAll)
+            .mayDeferLoading()
             .prefetch(CatalogLeader::prefetchState, CatalogLeader::prefetchItems)
             .prefetchOthers(this::prefetchRun)
             .onRestore((key, item) -> restored(item))
@@ -398,7 +399,9 @@ final class CatalogServer {
       return true;
     }
     boolean servesAll =
-        examineAll() && CatalogShards.ALL.in(arc).allMatch(shard -> examine(shard).isPresent());
+        !leaders.isLoadDue()
+            && examineAll()
+            && CatalogShards.ALL.in(arc).allMatch(shard -> examine(shard).isPresent());
     if (servesAll) {
       term.ifPresent(current -> servedArcs.putNewest(arc, current));
     }
