@@ -90,6 +90,7 @@ final class LifecycleLogTest {
             .anyMatch(line -> line.contains("no seeds") && line.endsWith("[second-ring-risk]"));
         assertThat(second.health().await().warnings())
             .noneMatch(line -> line.contains("second-ring"));
+        Logs.flush();
         assertThat(lines).anyMatch(line -> line.startsWith("WARN second-ring-risk"));
       }
     }
