@@ -65,9 +65,9 @@ public final class ReplicatedService<S extends ServiceState> {
     return host.collections.term(kind.collection(collection));
   }
 
-  /** Returns whether the visit of the shards that follows a change of leader has yet to begin. */
-  public boolean isLoadDue() {
-    return dispatcher.isLoadDue();
+  /** Returns whether the visit of the shards is deferred now, or was within the last period. */
+  public boolean wasDeferringWithin(Duration period) {
+    return dispatcher.wasDeferringWithin(period);
   }
 
   /** Returns whether a collection that this node leads has items, without building its state. */

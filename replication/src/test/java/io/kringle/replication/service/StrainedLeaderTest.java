@@ -27,7 +27,8 @@ final class StrainedLeaderTest {
     ServiceBuilder<ServiceState> service =
         ReplicatedService.<ServiceState>of(KIND, context -> new ServiceState() {})
             .sharded(new Shards(KIND, 16), "the shards", (items, term) -> ++visits < 0);
-    (mayDefer ? service.mayDeferLoading() : service).start(node.serviceHost());
+    ReplicatedService<ServiceState> started =
+        (mayDefer ? service.mayDeferLoading() : service).start(node.serviceHost());
     ring.settle();
     for (int i = 0; i < 500; i++) {
       assertThat(node.put("key", "value").isOk()).isTrue();
@@ -37,8 +38,10 @@ final class StrainedLeaderTest {
     ring.cluster().grow(2);
     ring.cluster().run(Duration.ofSeconds(4));
     assertThat(visits == 0).isEqualTo(isDeferred);
+    assertThat(started.wasDeferringWithin(Duration.ZERO)).isEqualTo(isDeferred);
 
     ring.cluster().run(Duration.ofSeconds(6));
     assertThat(visits).isPositive();
+    assertThat(started.wasDeferringWithin(Duration.ofMinutes(1))).isEqualTo(isDeferred);
   }
 }

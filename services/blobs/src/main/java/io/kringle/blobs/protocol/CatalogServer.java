@@ -377,6 +377,10 @@ final class CatalogServer {
    * that it does not serve. A shard that is still on disk is not served.
    */
   private boolean isChangingLeader() {
+    if (leaders.wasDeferringWithin(HAND_OVER)) {
+      // It may have handed over blobs whose shards it had not loaded.
+      return true;
+    }
     Id self = node.ring().self().id();
     boolean isUnserved = false;
     for (ArcStatus status : node.records().arcs()) {
@@ -399,9 +403,7 @@ final class CatalogServer {
       return true;
     }
     boolean servesAll =
-        !leaders.isLoadDue()
-            && examineAll()
-            && CatalogShards.ALL.in(arc).allMatch(shard -> examine(shard).isPresent());
+        examineAll() && CatalogShards.ALL.in(arc).allMatch(shard -> examine(shard).isPresent());
     if (servesAll) {
       term.ifPresent(current -> servedArcs.putNewest(arc, current));
     }
