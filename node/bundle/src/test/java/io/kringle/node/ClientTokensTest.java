@@ -75,17 +75,18 @@ class ClientTokensTest {
     Path file = Files.writeString(directory.resolve("replaced"), ring.token(Role.ADMIN));
     CompletableFuture<Void> handled = new CompletableFuture<>();
     CompletableFuture<byte[]> response = new CompletableFuture<>();
-    try (Kringle client = ring.client("").tokenFile(file).startAndWait();
-        var unused =
-            ring.members()
-                .get(0)
-                .services()
-                .service("slow")
-                .handleAsync(
-                    (request, context) -> {
-                      handled.complete(null);
-                      return response;
-                    })) {
+    var service =
+        ring.members()
+            .get(0)
+            .services()
+            .service("slow")
+            .handleAsync(
+                (request, context) -> {
+                  handled.complete(null);
+                  return response;
+                });
+    try (service;
+        Kringle client = ring.client("").tokenFile(file).startAndWait()) {
       var call = client.services().askId(client.id(), "slow", new byte[0], Await.LIMIT);
       Await.join(handled);
       Files.writeString(file, ring.token(Role.MONITOR));
