@@ -22,7 +22,8 @@ public interface World extends Scheduler {
   long clock();
 
   /**
-   * Returns the {@link TimeOfDay} in milliseconds since 1970. It may jump in either direction and
+   * Returns the {@link TimeOfDay} at the beginning of the step, in milliseconds since 1970. Like
+   * {@link #now}, it is fixed during a step. Between steps it may jump in either direction, and it
    * differs between nodes, so use it for calendar times only, never for durations.
    */
   long wallClock();

@@ -34,7 +34,8 @@ final class ActorWorld implements World {
   private final TimeOfDay timeOfDay;
   private final BootTimeClock clock =
       new BootTimeClock(System::nanoTime, System::currentTimeMillis);
-  private long now = System.nanoTime();
+  private long now;
+  private long wallClock;
 
   ActorWorld(
       ActorRef<ActorCommand> self,
@@ -48,11 +49,14 @@ final class ActorWorld implements World {
     this.random = random;
     this.transport = transport;
     this.events = new EventLog(this, EventLog.TO_SLF4J);
+    // Assembling the stack is the first step.
+    beginStep();
   }
 
-  /** Reads the clock at the beginning of a step, and returns the time. */
+  /** Fixes both times of a step, as they are fixed in a simulation, and returns {@link #now}. */
   long beginStep() {
     now = System.nanoTime();
+    wallClock = timeOfDay.millis();
     return now;
   }
 
@@ -68,7 +72,7 @@ final class ActorWorld implements World {
 
   @Override
   public long wallClock() {
-    return timeOfDay.millis();
+    return wallClock;
   }
 
   @Override
