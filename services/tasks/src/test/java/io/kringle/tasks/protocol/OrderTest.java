@@ -8,6 +8,8 @@ import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;
 import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.tasks.protocol.worker.QueueWorker;
+import io.kringle.common.settings.SettingsReader;
+import io.kringle.tasks.TasksConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,15 +181,22 @@ final class OrderTest {
   }
 
   @Test
-  void exactlyTheLastTenThousandOutcomesAreKept() {
+  void keepsExactlyTheLastOutcomesUpToTheLimit() {
+    TasksConfig defaults = SettingsReader.defaults("tasks.", TasksConfig.class);
+    QueueFixture queue =
+        new QueueFixture(
+            5,
+            4,
+            new TasksConfig(
+                defaults.workerLease(), defaults.retention(), 1_000, defaults.backoff()));
     var tasks =
-        numbers(10_002).stream()
-            .map(body -> fixture.node(0).enqueue(body, TaskOptions.DEFAULT))
+        numbers(1_002).stream()
+            .map(body -> queue.node(0).enqueue(body, TaskOptions.DEFAULT))
             .toList();
-    fixture.work(1, 512, QueueFixture::succeed);
-    fixture.awaitRuns(10_002);
-    fixture.cluster.run(Duration.ofSeconds(1));
-    assertThat(fixture.lookUp(tasks.get(1).value().id())).isEmpty();
-    assertThat(fixture.lookUp(tasks.get(2).value().id())).isPresent();
+    queue.work(1, 512, QueueFixture::succeed);
+    queue.awaitRuns(1_002);
+    queue.cluster.run(Duration.ofSeconds(1));
+    assertThat(queue.lookUp(tasks.get(1).value().id())).isEmpty();
+    assertThat(queue.lookUp(tasks.get(2).value().id())).isPresent();
   }
 }

@@ -228,13 +228,11 @@ final class TasksTest {
     }
   }
 
-  /**
-   * A thousand tasks of one tenant do not hold up those of another, also beyond what is in memory.
-   */
+  /** One tenant does not hold up another, even with more tasks than the 4 096 in memory. */
   @Test
   void tenantsTakeTurns() {
     List<Cluster.Answer<EnqueuedTask>> flood = new ArrayList<>();
-    for (int i = 0; i < 12_000; i++) {
+    for (int i = 0; i < 5_000; i++) {
       flood.add(fixture.node(0).enqueue("flood", TaskOptions.DEFAULT.tenant("large")));
     }
     flood.forEach(fixture.cluster::await);
@@ -247,8 +245,8 @@ final class TasksTest {
         .filteredOn(run -> run.body().toUtf8().startsWith("small"))
         .hasSize(16);
     fixture.work(1, 500, QueueFixture::succeed);
-    fixture.awaitRuns(12_016);
-    assertThat(new LinkedHashSet<>(fixture.runs.stream().map(Run::id).toList())).hasSize(12_016);
+    fixture.awaitRuns(5_016);
+    assertThat(new LinkedHashSet<>(fixture.runs.stream().map(Run::id).toList())).hasSize(5_016);
   }
 
   /** The next one is due before the leader would look again by itself. */
