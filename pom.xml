@@ -40,7 +40,7 @@
   </scm>
 
   <modules>
-    <module>tools/lint</module>
+    <module>simulation/properties</module>
     <module>api</module>
     <module>common</module>
     <module>ring</module>
@@ -79,11 +79,10 @@
     <module>gateways/spring-boot-starter</module>
     <module>bom</module>
     <module>cli</module>
-    <module>tools/dist</module>
-    <module>tools/bench</module>
     <module>samples</module>
     <module>samples/spring-boot</module>
     <module>tools/checks</module>
+    <module>tools/integration</module>
   </modules>
 
   <properties>
@@ -152,8 +151,7 @@
     <!-- Leaves the simulator, and the fixtures of tests, uncompiled. For the kringle script. -->
     <simulator.skip>false</simulator.skip>
 
-    <!-- Static analysis takes minutes; the profile thorough adds it. Of sources, and of byte code. -->
-    <lint.skip>true</lint.skip>
+    <!-- The stage "structure" of .ci/run looks for forbidden calls. -->
     <forbiddenapis.skip>true</forbiddenapis.skip>
 
     <!-- What differs from one JDK to the next: the profiles below fill these in. -->
@@ -172,12 +170,14 @@
       Modules whose tests mostly wait raise it.
     -->
     <test.concurrency>2</test.concurrency>
-    <!-- Tests of this tag run with the profile thorough only. -->
-    <test.excluded>long</test.excluded>
-    <!-- Short, so that a change that makes a test hang is reported soon. -->
-    <test.timeout>90 s</test.timeout>
-    <!-- Which classes of tests run at all: the profile another-jdk. -->
+    <!-- The tags that run (all, if empty), and those that do not. The profiles integration and long select other tiers. -->
+    <test.tags/>
+    <test.tags.excluded>integration,long</test.tags.excluded>
+    <!-- Only ends a test that hangs. -->
+    <test.timeout>5 m</test.timeout>
+    <!-- The test classes that run, and those that do not, as patterns of paths. -->
     <test.included>**/*.java</test.included>
+    <test.omitted>**/*$*</test.omitted>
   </properties>
 
   <dependencyManagement>
@@ -345,6 +345,11 @@
       <dependency>
         <groupId>io.kringle</groupId>
         <artifactId>kringle-storage-contract</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-properties</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -658,11 +663,6 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -824,7 +824,11 @@
         <configuration>
           <!-- Verifying what javac wrote takes a sixth of the time of a short JVM. -->
           <argLine>-Djava.util.concurrent.ForkJoinPool.common.parallelism=2 -Xms768m -Xmx3g -Xmn400m -XX:+UseSerialGC -XX:ReservedCodeCacheSize=160m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath=target ${test.jvm.compiler} ${test.jvm.system} ${test.jvm.newer}</argLine>
-          <excludedGroups>${test.excluded}</excludedGroups>
+          <groups>${test.tags}</groups>
+          <excludedGroups>${test.tags.excluded}</excludedGroups>
+          <!-- The console gets the failures and one total for each module; the rest is in target/surefire-reports. -->
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <printSummary>false</printSummary>
           <!-- The same on every machine, and the short ones of the top packages last, so that no thread is left with a long one. -->
           <runOrder>reversealphabetical</runOrder>
           <forkedProcessTimeoutInSeconds>2700</forkedProcessTimeoutInSeconds>
@@ -832,6 +836,9 @@
           <includes>
             <include>${test.included}</include>
           </includes>
+          <excludes>
+            <exclude>${test.omitted}</exclude>
+          </excludes>
           <systemPropertyVariables>
             <kringle.root>${root.dir}</kringle.root>
             <kringle.test.training>${test.training}</kringle.test.training>
@@ -852,23 +859,6 @@
             </configurationParameters>
           </properties>
         </configuration>
-      </plugin>
-
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <skip>${lint.skip}</skip>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
 
       <!-- Forbidden calls: everywhere, in tests, and in protocols. -->
@@ -934,15 +924,35 @@
   </build>
 
   <profiles>
-    <!-- What CI runs: static analysis and the tests of the tag long as well. -->
+    <!-- The second tier: the tests of the tag integration, in addition to those without a tag. -->
     <profile>
-      <id>thorough</id>
+      <id>integration</id>
       <properties>
-        <test.excluded/>
+        <test.tags.excluded>long</test.tags.excluded>
+      </properties>
+    </profile>
+    <!-- The third tier: only the tests of the tag long. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <test.tags>long</test.tags>
+        <test.tags.excluded/>
         <test.timeout>10 m</test.timeout>
         <test.training>io.kringle.cli.CdsTrainingRun</test.training>
-        <lint.skip>false</lint.skip>
-        <forbiddenapis.skip>false</forbiddenapis.skip>
+      </properties>
+    </profile>
+    <!-- Tests that -Dtest names run whatever their tag is. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.tags.excluded/>
+        <test.timeout>10 m</test.timeout>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
     <!--
@@ -952,7 +962,7 @@
     <profile>
       <id>another-jdk</id>
       <properties>
-        <test.excluded/>
+        <test.tags.excluded/>
         <test.timeout>10 m</test.timeout>
         <test.included>
           io/kringle/transport/tcp/**, io/kringle/transport/identity/**, io/kringle/codec/**,
@@ -965,6 +975,27 @@
         </test.included>
       </properties>
     </profile>
+    <!-- Static analysis of the sources, which takes minutes. -->
+    <profile>
+      <id>lint</id>
+      <modules>
+        <module>tools/lint</module>
+      </modules>
+    </profile>
+    <!-- The archive, with its bill of materials. -->
+    <profile>
+      <id>dist</id>
+      <modules>
+        <module>tools/dist</module>
+      </modules>
+    </profile>
+    <!-- The benchmarks. See tools/bench/run. -->
+    <profile>
+      <id>bench</id>
+      <modules>
+        <module>tools/bench</module>
+      </modules>
+    </profile>
     <!-- Adds the tests of the web console and WebRTC, which need Chromium and coturn, and download Playwright (200 MB). -->
     <profile>
       <id>browser</id>
@@ -976,6 +1007,7 @@
     <profile>
       <id>beside</id>
       <modules>
+        <module>tools/bench</module>
         <module>tools/bench/beside</module>
       </modules>
     </profile>

@@ -27,5 +27,10 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-properties</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -49,5 +49,10 @@
       <artifactId>kringle-codec</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-properties</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

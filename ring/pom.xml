@@ -28,5 +28,10 @@
       <groupId>io.kringle</groupId>
       <artifactId>kringle-common</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-properties</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -1,31 +1,88 @@
-# Each job runs one stage of .ci/run, so that a failure can be reproduced with one local command.
+# Runs the tiers of .ci/run, so that a failure can be reproduced with one local command.
 name: CI
 
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  stage:
-    name: ${{ matrix.stage }}
+  change:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
-    strategy:
-      fail-fast: false
-      matrix:
-        stage: [workflow, alerts, deploy, lint, verify, demo, mesh, nat, spring-boot, release, newer-jdk]
+    timeout-minutes: 25
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The history tells which files have changed.
+          fetch-depth: 0
+
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+
+      - run: .ci/run
+
+      - name: Keep the test reports
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports
+          path: '**/target/surefire-reports/'
+          if-no-files-found: ignore
+
+  nightly:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    name: ${{ matrix.stage }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        stage:
+          - full-lint
+          - workflow
+          - alerts
+          - long-libraries
+          - long-simulations
+          - long-commands
+          - long-processes
+          - jdk-tls
+          - newer-jdk
+          - spring-boot
+          - browser
+          - bench
+          - archive
+          - release
+          - mesh
+          - nat
+          - deploy-check
+          - deploy-test
+          - upgrade-test
+          - fault-test
+          - seeds-data
+          - seeds-messages
+          - seeds-work
+          - seeds-lifecycle
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+          # The upgrade test builds an earlier commit.
+          fetch-depth: 0
 
       # The last version becomes the default.
       - uses: actions/setup-java@v5
@@ -36,14 +93,8 @@ jobs:
             17
           cache: maven
 
-      - name: Install actionlint
-        if: matrix.stage == 'workflow'
-        run: |
-          go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
-          echo "$(go env GOPATH)/bin" >> "$GITHUB_PATH"
-
       - name: Install micromamba
-        if: matrix.stage == 'deploy'
+        if: matrix.stage == 'workflow' || startsWith(matrix.stage, 'deploy-')
         uses: mamba-org/setup-micromamba@v2
 
       - name: Run the stage
@@ -51,13 +102,13 @@ jobs:
           STAGE: ${{ matrix.stage }}
         run: |
           export JAVA_HOME_25="$JAVA_HOME_25_X64"
-          if [[ $STAGE == nat ]]; then
-            sudo -E env "PATH=$PATH" .ci/run nat
+          if .ci/run --help | grep -q "^  $STAGE .*needs root"; then
+            sudo -E env "PATH=$PATH" .ci/run "$STAGE"
           else
             .ci/run "$STAGE"
           fi
 
-      - name: Keep the test reports
+      - name: Keep the test reports and logs
         if: failure()
         uses: actions/upload-artifact@v4
         with:
@@ -65,4 +116,5 @@ jobs:
           path: |
             **/target/surefire-reports/
             target/nat-lab-*/
+            target/*-test/
           if-no-files-found: ignore

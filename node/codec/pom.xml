@@ -29,5 +29,10 @@
       <groupId>com.esotericsoftware</groupId>
       <artifactId>kryo</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-properties</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

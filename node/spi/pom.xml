@@ -58,5 +58,10 @@
       <groupId>io.kringle</groupId>
       <artifactId>kringle-transport</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-properties</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -38,5 +38,10 @@
       <artifactId>kringle-storage-contract</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-properties</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

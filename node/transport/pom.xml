@@ -86,38 +86,10 @@
       <artifactId>kringle-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-properties</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
-
-  <profiles>
-    <profile>
-      <id>thorough</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <!-- The tests of connections once more, with the TLS that platforms without BoringSSL use. -->
-              <execution>
-                <id>jdk-tls</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <includes combine.self="override">
-                    <include>io/kringle/transport/tcp/*</include>
-                    <include>**/PeerAuthenticatorTest.java</include>
-                  </includes>
-                  <reportNameSuffix>jdk-tls</reportNameSuffix>
-                  <systemPropertyVariables>
-                    <io.netty.handler.ssl.noOpenSsl>true</io.netty.handler.ssl.noOpenSsl>
-                  </systemPropertyVariables>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -33,7 +33,7 @@
 
   <profiles>
     <profile>
-      <id>thorough</id>
+      <id>long</id>
       <properties>
         <!-- The long simulations run for minutes, in which the optimizing compiler pays for itself. -->
         <test.jvm.compiler/>

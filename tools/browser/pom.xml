@@ -28,14 +28,6 @@
       <artifactId>kringle-cli</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only for the order of the build: these tests have a time limit, so they run after the heavy ones. -->
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-checks</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>com.microsoft.playwright</groupId>
       <artifactId>playwright</artifactId>

@@ -14,12 +14,10 @@
   <artifactId>kringle-checks</artifactId>
 
   <name>Kringle checks</name>
-  <description>What holds for the whole: architecture, documents, and rings of real processes. Tests only.</description>
+  <description>The rules of structure, and the checks of documents. Tests only.</description>
 
   <properties>
     <publish.skip>true</publish.skip>
-    <!-- These tests often wait for real nodes. -->
-    <test.concurrency>4</test.concurrency>
   </properties>
 
   <dependencies>
@@ -31,11 +29,6 @@
     <dependency>
       <groupId>io.kringle</groupId>
       <artifactId>kringle-testing</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-bench</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -87,4 +80,18 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The rules apply to the benchmarks whenever these are built. -->
+    <profile>
+      <id>bench</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.kringle</groupId>
+          <artifactId>kringle-bench</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -6,7 +6,8 @@
 
   <!--
     What reads sources alone, of all modules at once: Error Prone, NullAway and doc lint need half the time that way, as
-    they are loaded and warm up once. No module depends on this one, so Maven has a core read while the other one tests.
+    they are loaded and warm up once. The stage "lint" of .ci/run names the files that have changed, and a source path for
+    the classes that these use.
   -->
   <parent>
     <groupId>io.kringle</groupId>
@@ -24,6 +25,10 @@
   <properties>
     <publish.skip>true</publish.skip>
     <spring.allowed>true</spring.allowed>
+    <!-- Paths below the root, separated by commas. -->
+    <lint.main>**/src/main/java/**/*.java</lint.main>
+    <lint.tests>**/src/test/java/**/*.java</lint.tests>
+    <lint.sourcepath>${root.dir}</lint.sourcepath>
   </properties>
 
   <!-- What the sources import; what comes with these is not named. -->
@@ -199,6 +204,8 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <proc>none</proc>
+          <!-- Classes on the source path are only looked up. -->
+          <implicit>none</implicit>
           <annotationProcessorPaths>
             <path>
               <groupId>com.google.errorprone</groupId>
@@ -221,13 +228,10 @@
               <goal>compile</goal>
             </goals>
             <configuration>
-              <skipMain>${lint.skip}</skipMain>
               <compileSourceRoots>
                 <compileSourceRoot>${root.dir}</compileSourceRoot>
               </compileSourceRoots>
-              <includes>
-                <include>**/src/main/java/**/*.java</include>
-              </includes>
+              <includes>${lint.main}</includes>
               <excludes>
                 <exclude>tools/bench/beside/**</exclude>
                 <exclude>.ci/**</exclude>
@@ -236,6 +240,7 @@
               </excludes>
               <compilerArgs>
                 <arg>-Xdoclint:all/protected,-missing</arg>
+                <arg>--source-path=${lint.sourcepath}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -251,19 +256,17 @@
               <goal>testCompile</goal>
             </goals>
             <configuration>
-              <skip>${lint.skip}</skip>
               <compileSourceRoots>
                 <compileSourceRoot>${root.dir}</compileSourceRoot>
               </compileSourceRoots>
-              <testIncludes>
-                <testInclude>**/src/test/java/**/*.java</testInclude>
-              </testIncludes>
+              <testIncludes>${lint.tests}</testIncludes>
               <!-- These need Playwright, which only the profile browser downloads. -->
               <testExcludes>
                 <testExclude>tools/browser/**</testExclude>
                 <testExclude>tools/dist/target/**</testExclude>
               </testExcludes>
               <compilerArgs>
+                <arg>--source-path=${lint.sourcepath}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -291,13 +294,12 @@
           <sourceDirectories>
             <sourceDirectory>${root.dir}</sourceDirectory>
           </sourceDirectories>
-          <includes>**/src/main/java/**/*.java</includes>
+          <includes>${lint.main}</includes>
           <excludes>.ci/**</excludes>
           <includeResources>false</includeResources>
           <violationSeverity>warning</violationSeverity>
           <consoleOutput>true</consoleOutput>
           <cacheFile/>
-          <skip>${lint.skip}</skip>
         </configuration>
         <executions>
           <execution>

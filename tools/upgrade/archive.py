@@ -15,7 +15,7 @@ def report(text):
 
 
 def build(source, log):
-    command = 'mvn -B -ntp -q -Dmaven.test.skip=true -pl tools/dist -am package'.split()
+    command = 'mvn -B -ntp -q -Dmaven.test.skip=true -Pdist -pl tools/dist -am package'.split()
     # The build is too short for the optimizing compiler.
     environment = {'MAVEN_OPTS': '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC', **os.environ}
     with log.open('w') as output:

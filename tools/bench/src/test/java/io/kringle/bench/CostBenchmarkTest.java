@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What operations cost is as it is committed, within a tenth. Where a change makes one dearer, it
- * has to say why; where it makes one cheaper, that is kept. {@code mvn test -pl tools/bench -am
+ * has to say why; where it makes one cheaper, that is kept. {@code mvn test -Pbench
  * -Dtest=CostBenchmarkTest -Dkringle.golden=write} writes the file anew.
  */
 @Tag("long")

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Unpacks the archive that {@code mvn package} built, and uses it as an operator would. */
+/** Unpacks the archive that {@code mvn package -Pdist} built, and uses it as an operator would. */
 @Tag("long")
 final class ArchiveTest {
   /** Hides the modules that only a JDK has, such as the compiler. */

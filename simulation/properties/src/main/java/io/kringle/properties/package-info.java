@@ -1,0 +1,5 @@
+/** Makes property tests repeatable. */
+@NullMarked
+package io.kringle.properties;
+
+import org.jspecify.annotations.NullMarked;
