@@ -3,6 +3,7 @@ package io.kringle.pubsub.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.Kringle;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.fixtures.GatewayFixture;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +37,11 @@ final class TopicsHttpTest extends GatewayFixture {
     public CompletionStage<Optional<byte[]>> offered(TopicMessage message) {
       return CompletableFuture.completedFuture(Optional.of(reply.getBytes(StandardCharsets.UTF_8)));
     }
+  }
+
+  @BeforeAll
+  public static void start() {
+    start(Kringle.builder().set("http-gateway.timeout", "1m"));
   }
 
   private static BufferedReader lines(String path) throws IOException, InterruptedException {
@@ -117,7 +124,7 @@ final class TopicsHttpTest extends GatewayFixture {
 
     HttpResponse<String> response =
         send(
-            at("/v1/topics/crew/anycast?acceptors=5&order=round-robin&timeout=8s&idempotent")
+            at("/v1/topics/crew/anycast?acceptors=5&order=round-robin&timeout=1m&idempotent")
                 .POST(BodyPublishers.ofString("job")));
 
     assertThat(response.statusCode()).isEqualTo(200);

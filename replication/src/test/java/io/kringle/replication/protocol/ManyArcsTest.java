@@ -23,9 +23,11 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an operation does grows only as the logarithm of the number of arcs that its node leads. */
+@Tag("long")
 class ManyArcsTest {
   private static final int FEW = 10;
   private static final int MANY = 10_000;

@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,7 +61,9 @@ class ConnectionLimitsTest {
     }
   }
 
+  /** The first request must arrive within the deadline, which runs in real time. */
   @Test
+  @Tag("long")
   void steadyProgressDoesNotExtendTheHeadDeadlineOfALaterRequest() throws IOException {
     try (TestServer server = new TestServer(CAPACITY, Duration.ofSeconds(2), NEVER)) {
       assertThat(trickle(server.connect("GET /a HTTP/1.1||GET /b HTTP/1.1|X: "), "HTTP/1.1 408"))

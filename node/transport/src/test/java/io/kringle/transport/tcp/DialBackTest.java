@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A newcomer is let in once the node that it asks has reached it where it says that it is. */
@@ -33,7 +34,7 @@ class DialBackTest {
   @BeforeEach
   void start() {
     loops = TcpTransport.eventLoops(2);
-    member = add(TestNode.start(loops.next(), "member", TestNode.impatient()));
+    member = add(TestNode.start(loops.next(), "member", TestNode.patient()));
   }
 
   @AfterEach
@@ -93,6 +94,7 @@ class DialBackTest {
 
   @Test
   void dialBackTimeoutIsReportedAsInconclusive() throws IOException {
+    member = add(TestNode.start(loops.next(), "impatient", TestNode.impatientOnceConnected()));
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       CutOff verdict = verdict(newcomer("slow", new Endpoint("127.0.0.1", silent.getLocalPort())));
       assertThat(verdict.certain()).isFalse();
@@ -113,8 +115,11 @@ class DialBackTest {
     assertThat(member.stats().dialBacks()).isLessThan(20);
   }
 
+  /** The bound holds for five seconds of real time, in which all hellos must arrive. */
   @Test
+  @Tag("long")
   void numberOfDialBacksIsBounded() throws IOException {
+    member = add(TestNode.start(loops.next(), "impatient", TestNode.impatientOnceConnected()));
     List<Socket> sockets = new ArrayList<>();
     try (ServerSocket silent = new ServerSocket(0, 200, InetAddress.getLoopbackAddress())) {
       for (int i = 1; i <= 100; i++) {

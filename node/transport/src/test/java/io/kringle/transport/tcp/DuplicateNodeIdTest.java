@@ -34,7 +34,7 @@ class DuplicateNodeIdTest {
   @BeforeEach
   void start() {
     loops = TcpTransport.eventLoops(2);
-    witness = add(TestNode.start(loops.next(), "witness", TestNode.impatientOnceConnected()));
+    witness = add(TestNode.start(loops.next(), "witness", TestNode.patient()));
   }
 
   @AfterEach
@@ -50,7 +50,7 @@ class DuplicateNodeIdTest {
 
   /** A process that says that it is the one. */
   private TestNode one() {
-    return add(TestNode.start(loops.next(), ID, Optional.of(TestNode.RING), 1));
+    return process(ID, false, 1, Optional.of(TestNode.RING));
   }
 
   @Test
@@ -137,6 +137,7 @@ class DuplicateNodeIdTest {
 
   @Test
   void acceptsMovedNodeAfterOldAddressTimesOut() throws IOException {
+    witness = add(TestNode.start(loops.next(), "impatient", TestNode.impatientOnceConnected()));
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       witness.keep(new Peer(ID, new Endpoint("127.0.0.1", silent.getLocalPort()), 1));
       TestNode moved = one();
@@ -149,7 +150,7 @@ class DuplicateNodeIdTest {
   private TestNode process(Id id, boolean isClient, long incarnation, Optional<Id> ring) {
     Optional<Endpoint> advertised = Optional.of(Endpoint.ofClient(id)).filter(any -> isClient);
     TcpIdentity identity = new TcpIdentity(id, incarnation, advertised, TestNode.open());
-    return add(TestNode.start(loops.next(), identity, ring));
+    return add(TestNode.startPatient(loops.next(), identity, ring));
   }
 
   private TestNode connected(boolean isClient) {

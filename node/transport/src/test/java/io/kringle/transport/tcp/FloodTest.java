@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -177,6 +178,21 @@ class FloodTest {
 
   @Test
   void newAndKnownPeersAreServedDuringHandshakeFlood() throws IOException {
+    CompletableFuture<Long> flood = flood(node.endpoint().port(), clientHello());
+    eventually(() -> node.stats().refusedHandshakes() > 2 * ConnectionQuota.HANDSHAKE_BURST);
+
+    friend.send(node.self(), new Numbered(1));
+    eventually(() -> friend.count.get() == 1);
+    newcomer();
+    over = true;
+    flood.join();
+
+    assertThat(friend.unreachable).isEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  void aNewPeerIsServedWithinFiveSecondsDuringHandshakeFlood() throws IOException {
     byte[] hello = clientHello();
     slowest();
     Duration elsewhere = floodElsewhere(hello);

@@ -63,9 +63,7 @@ class PublicHandshakeTest {
         new PeerAuthenticator(Mode.PUBLIC, () -> credentials, InstantSource.system());
     TestNode node =
         TestNode.start(
-            loops.next(),
-            TestNode.impatientOnceConnected(),
-            new TcpIdentity(id, 1, advertised, identification));
+            loops.next(), TestNode.patient(), new TcpIdentity(id, 1, advertised, identification));
     nodes.add(node);
     return node;
   }

@@ -109,7 +109,7 @@ class SideConnectionsTest {
   }
 
   private Feature open(String name) {
-    return new Feature(name, TestNode.start(loops.next(), Id.ofKey(name), TestNode.open()));
+    return new Feature(name, startNode(Id.ofKey(name), TestNode.open()));
   }
 
   private PeerAuthenticator admit(RingKey by, SigningKey key) {
@@ -126,7 +126,12 @@ class SideConnectionsTest {
   }
 
   private Feature secure(String name, PeerAuthenticator identity) {
-    return new Feature(name, TestNode.start(loops.next(), identity.credentials().id(), identity));
+    return new Feature(name, startNode(identity.credentials().id(), identity));
+  }
+
+  private TestNode startNode(Id id, PeerAuthenticator authenticator) {
+    TcpIdentity identity = new TcpIdentity(id, 1, Optional.empty(), authenticator);
+    return TestNode.start(loops.next(), TestNode.patient(), identity);
   }
 
   private Feature member(String name) {

@@ -121,7 +121,7 @@ final class TestNode implements Inbound, AutoCloseable {
   /** A newcomer that says that it is to be reached at this address. */
   static TestNode newcomer(EventLoop loop, String name, Endpoint advertised) {
     TcpIdentity identity = new TcpIdentity(Id.ofKey(name), 1, Optional.of(advertised), open());
-    return new TestNode(loop, config(), identity, Optional.empty());
+    return startPatient(loop, identity, Optional.empty());
   }
 
   static TestNode start(EventLoop loop, TcpConfig config, TcpIdentity identity) {
@@ -130,6 +130,10 @@ final class TestNode implements Inbound, AutoCloseable {
 
   static TestNode start(EventLoop loop, TcpIdentity identity, Optional<Id> ring) {
     return new TestNode(loop, impatientOnceConnected(), identity, ring);
+  }
+
+  static TestNode startPatient(EventLoop loop, TcpIdentity identity, Optional<Id> ring) {
+    return new TestNode(loop, patient(), identity, ring);
   }
 
   /** A node of the ring that shows what {@code identification} has. */
@@ -182,6 +186,24 @@ final class TestNode implements Inbound, AutoCloseable {
   /** For tests that wait for no handshake to time out: the first of a JVM may take seconds. */
   static TcpConfig impatientOnceConnected() {
     return impatient(TIMEOUT);
+  }
+
+  /** For tests that wait for no timeout: none expires before the test counts as hung. */
+  static TcpConfig patient() {
+    TcpConfig.Timeouts usual = impatientOnceConnected().timeouts();
+    return new TcpConfig(
+        ANY,
+        TcpConfig.Limits.DEFAULT,
+        new TcpConfig.Timeouts(
+            /* connect= */ TIMEOUT,
+            /* handshake= */ TIMEOUT.multipliedBy(2),
+            /* duplicateCheck= */ TIMEOUT,
+            /* frame= */ TIMEOUT,
+            usual.ping(),
+            /* stalled= */ TIMEOUT,
+            /* silence= */ TIMEOUT,
+            /* idle= */ TIMEOUT,
+            usual.close()));
   }
 
   /** Parts from others as soon as there is nothing to say for this long. */

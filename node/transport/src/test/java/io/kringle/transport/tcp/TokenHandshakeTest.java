@@ -130,7 +130,7 @@ class TokenHandshakeTest {
   }
 
   private Node member(RingKey by) {
-    return member(by, TestNode.impatientOnceConnected());
+    return member(by, TestNode.patient());
   }
 
   private Node member(RingKey by, TcpConfig config) {
@@ -148,7 +148,7 @@ class TokenHandshakeTest {
     return new Node(
         Credentials.ofClient(SigningKey.create(), ringKey.certificatePem()),
         Optional.of(token),
-        TestNode.impatientOnceConnected());
+        TestNode.patient());
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests programs that host durable entities over HTTP. */
@@ -30,7 +31,7 @@ final class HostingHttpTest extends GatewayFixture {
     return node.entities()
         .of(EntityType.of(type, byte[].class, byte[].class))
         .ref("ann")
-        .ask(command.getBytes(UTF_8))
+        .ask(command.getBytes(UTF_8), CallOptions.timeout(Await.LIMIT))
         .thenApply(reply -> new String(reply, UTF_8));
   }
 
@@ -48,7 +49,9 @@ final class HostingHttpTest extends GatewayFixture {
     }
   }
 
+  /** The wait for a free program must end before the caller's timeout, both in real time. */
   @Test
+  @Tag("long")
   void commandThatFindsNoFreeProgramIsDroppedWithItsCaller() throws IOException {
     try (StreamWorker worker = host("busy")) {
       KringleFuture<String> first = ask("busy", "first");

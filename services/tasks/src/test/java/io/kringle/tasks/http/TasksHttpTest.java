@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Task queues over HTTP: clients that add tasks, ask about them, and run them. */
@@ -31,8 +32,10 @@ final class TasksHttpTest extends GatewayFixture {
     return json(get(task));
   }
 
+  /** The attempt must reach the worker before its timeout, which runs in real time. */
   @Test
-  void workerIsNotifiedOfEndedAttemptAndLateResultIsRejected() throws IOException {
+  @Tag("long")
+  void workerIsNotifiedOfTimedOutAttemptAndLateResultIsRejected() throws IOException {
     try (StreamWorker worker = new StreamWorker(node, "/v1/queues/over/work")) {
       String late = add("over/tasks?timeout=1500ms&max-attempts=1");
       JsonNode attempt = worker.next();
@@ -42,13 +45,22 @@ final class TasksHttpTest extends GatewayFixture {
       assertThat(worker.answer(attempt, "", "done")).isEqualTo(404);
       assertThat(await(late, "dead").path("reason").asText()).contains("timed out after 1500 ms");
 
-      String cancelled = add("over/tasks");
-      JsonNode second = worker.next();
+      String good = add("over/tasks");
+      assertThat(worker.answer(worker.next(), "", "done")).isEqualTo(204);
+      assertThat(await(good, "done").at("/result/value").asText()).isEqualTo("done");
+    }
+  }
+
+  @Test
+  void workerIsNotifiedOfCancelledAttemptAndLateResultIsRejected() throws IOException {
+    try (StreamWorker worker = new StreamWorker(node, "/v1/queues/cancelled/work")) {
+      String cancelled = add("cancelled/tasks");
+      JsonNode attempt = worker.next();
       assertThat(delete(cancelled).statusCode()).isEqualTo(204);
       assertThat(worker.next().path("event").asText()).isEqualTo("over");
-      assertThat(worker.answer(second, "", "done")).isEqualTo(404);
+      assertThat(worker.answer(attempt, "", "done")).isEqualTo(404);
 
-      String good = add("over/tasks");
+      String good = add("cancelled/tasks");
       assertThat(worker.answer(worker.next(), "", "done")).isEqualTo(204);
       assertThat(await(good, "done").at("/result/value").asText()).isEqualTo("done");
     }
