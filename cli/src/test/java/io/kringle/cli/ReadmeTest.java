@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,7 +95,9 @@ class ReadmeTest {
         .toArray(String[]::new);
   }
 
+  /** Needs bash and curl. */
   @Test
+  @Tag("integration")
   void documentedHttpRequestsGetDocumentedResponses() throws IOException, InterruptedException {
     List<String> requests = code("HTTP").stream().filter(line -> line.startsWith("curl ")).toList();
     assertThat(requests).hasSizeGreaterThan(10);

@@ -90,7 +90,9 @@ final class HostingHttpTest extends GatewayFixture {
     }
   }
 
+  /** Needs python3. */
   @Test
+  @Tag("integration")
   void documentedPythonProgramHostsACounter() throws IOException {
     Matcher code =
         Pattern.compile("(?s)```python\n(.*?)```")
