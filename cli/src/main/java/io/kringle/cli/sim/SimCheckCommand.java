@@ -24,6 +24,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -149,9 +150,14 @@ final class SimCheckCommand implements Callable<Integer> {
           + found.contradiction().get();
     }
     return found.verdict() instanceof Undecided undecided
-        ? "undecided: the search reached its limit of %,d steps without finding a linearizable order for %s"
-            .formatted(steps, place(undecided.key(), found.seed()))
-        : "linearizable: %,d operations in %,d runs".formatted(operations(runs), runs.size());
+        ? String.format(
+            Locale.ROOT,
+            "undecided: the search reached its limit of %,d steps without finding a linearizable"
+                + " order for %s",
+            steps,
+            place(undecided.key(), found.seed()))
+        : String.format(
+            Locale.ROOT, "linearizable: %,d operations in %,d runs", operations(runs), runs.size());
   }
 
   private static String text(Broken broken, Optional<Long> seed) {
@@ -160,8 +166,12 @@ final class SimCheckCommand implements Callable<Integer> {
     left.removeAll(reached);
     List<String> lines = new ArrayList<>();
     lines.add(
-        "not linearizable: %s, which has %,d operations, of which only %,d can be ordered"
-            .formatted(place(broken.key(), seed), broken.operations().size(), reached.size()));
+        String.format(
+            Locale.ROOT,
+            "not linearizable: %s, which has %,d operations, of which only %,d can be ordered",
+            place(broken.key(), seed),
+            broken.operations().size(),
+            reached.size()));
     if (!reached.isEmpty()) {
       lines.add("the last operation that fits a linearizable order:");
       lines.add("  " + line(seed, reached.get(reached.size() - 1)));

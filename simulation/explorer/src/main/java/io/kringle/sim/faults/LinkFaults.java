@@ -10,6 +10,7 @@ import io.kringle.testkit.SimulatedNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.DoubleConsumer;
 import java.util.stream.Stream;
 
@@ -71,7 +72,12 @@ final class LinkFaults {
     double share = random.upTo(max);
     Duration duration = duration();
     context.log(
-        "%.1f %% of messages are %s for %d ms".formatted(100 * share, how, duration.toMillis()));
+        String.format(
+            Locale.ROOT,
+            "%.1f %% of messages are %s for %d ms",
+            100 * share,
+            how,
+            duration.toMillis()));
     degree.accept(share);
     context.after(duration, () -> degree.accept(0));
   }

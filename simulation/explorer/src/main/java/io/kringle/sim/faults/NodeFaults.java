@@ -8,6 +8,7 @@ import io.kringle.sim.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
@@ -161,7 +162,9 @@ final class NodeFaults<M extends Machine> {
   private void drift(List<M> some) {
     for (M one : some) {
       double rate = random.upTo(2 * MAX_DRIFT) - MAX_DRIFT;
-      context.log("%s now has a clock whose speed is off by %.1f %%".formatted(one, 100 * rate));
+      context.log(
+          String.format(
+              Locale.ROOT, "%s now has a clock whose speed is off by %.1f %%", one, 100 * rate));
       context.simulation().drift(one.self().id(), rate);
     }
   }
