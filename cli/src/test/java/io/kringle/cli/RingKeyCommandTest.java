@@ -89,6 +89,7 @@ class RingKeyCommandTest {
     Credentials other = admit(2);
 
     assertThat(renewed.id()).isEqualTo(first.id()).isNotEqualTo(other.id());
+    // Real time: the test has a day to get here.
     assertThat(Duration.between(Instant.now(), renewed.until()).toDays()).isEqualTo(89);
     assertThat(output("ring-key", "list", "--key", key()).lines()).hasSize(3);
     assertThat(output("ring-key", "revoke", "--key", key(), "oven-1").lines()).hasSize(1);

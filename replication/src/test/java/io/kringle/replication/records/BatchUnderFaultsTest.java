@@ -27,7 +27,7 @@ final class BatchUnderFaultsTest {
 
   private final List<History> histories = new ArrayList<>();
   private Cluster cluster = new Cluster(0);
-  private SplittableRandom random = new SplittableRandom();
+  private SplittableRandom random = new SplittableRandom(0);
   private int values;
   private int answered;
 

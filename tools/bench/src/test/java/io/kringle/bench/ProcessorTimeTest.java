@@ -19,6 +19,7 @@ class ProcessorTimeTest {
 
     /** Uses the processor for {@link #WORK}. */
     public static void main(String[] given) throws IOException {
+      // Real time: only a lower bound is asserted, and load does not shorten CPU time.
       while (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() < WORK.toNanos()) {
         Thread.onSpinWait();
       }

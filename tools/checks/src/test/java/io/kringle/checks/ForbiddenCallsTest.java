@@ -64,6 +64,13 @@ final class ForbiddenCallsTest {
         .anyMatch(violation -> violation.contains(call));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"Random#<init>", "ThreadLocalRandom", "Math#random"})
+  void detectsUnseededGeneratorsInTests(String call) {
+    assertThat(violations("tests.txt", ImpureProtocol.class))
+        .anyMatch(violation -> violation.contains(call));
+  }
+
   private static List<String> violations(String list, Class<?> offender) {
     List<String> errors = new ArrayList<>();
     assertThatThrownBy(() -> check(list, offender, errors))

@@ -113,6 +113,7 @@ final class ExchangeTest {
 
   private void checkToken(Exchange exchange, CompletableFuture<Boolean> isValid) {
     permit.returns("isValid", isValid);
+    // Real time: the check is due however late this runs.
     exchange.tick(System.nanoTime() + PermitWatch.INTERVAL.toNanos(), handler.instance());
   }
 

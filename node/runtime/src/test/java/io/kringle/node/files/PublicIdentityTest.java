@@ -59,6 +59,7 @@ class PublicIdentityTest {
   @Test
   void signedAddressTimestampIncreasesEvenIfClockWentBack(@TempDir Path data) throws IOException {
     SigningKey key = SigningKey.create();
+    // Real time: the test has a day to finish.
     long ahead = System.currentTimeMillis() + Duration.ofDays(1).toMillis();
     Files.writeString(data.resolve("node.nonce"), "1 " + ahead);
     Peer self = new Peer(ProofOfWork.id(key, 1), new Endpoint("203.0.113.1", 7400), 1);

@@ -44,6 +44,7 @@ final class NodeRuntimeTest {
   }
 
   private static void spinForAMillisecond() {
+    // Real time: a slow machine takes fewer steps until the timer fires, never more.
     long end = System.nanoTime() + MILLISECONDS.toNanos(1);
     while (System.nanoTime() - end < 0) {
       Thread.onSpinWait();

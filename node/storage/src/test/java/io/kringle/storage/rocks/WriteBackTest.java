@@ -46,6 +46,7 @@ final class WriteBackTest {
   private void add(int number, int bytes) {
     Change put = new Change.Put(Table.RECORDS, Bytes.utf8("k" + number), Bytes.of(new byte[bytes]));
     writeBack.add(List.of(put), result -> (result.isOk() ? written : failed).add(number));
+    // Real time: each write-back here is due by its size, whatever its age.
     writeBack.startIfDue(System.nanoTime(), false);
   }
 

@@ -107,6 +107,7 @@ class FloodTest {
 
   /** Returns how many there were in a second. */
   private long floodUntilOver(int port, byte[] hello) {
+    // Real time: the rate is only printed.
     long begun = System.nanoTime();
     long count = 0;
     while (!over) {
@@ -138,6 +139,7 @@ class FloodTest {
     long[] took = new long[SAMPLES];
     for (int i = 0; i < SAMPLES; i++) {
       int before = friend.count.get();
+      // Real time: the percentile is only printed.
       long begun = System.nanoTime();
       friend.send(node.self(), new Numbered(i));
       while (friend.count.get() == before) {
