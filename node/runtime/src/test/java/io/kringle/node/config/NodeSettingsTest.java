@@ -151,9 +151,11 @@ class NodeSettingsTest {
 
   @Test
   void printedSettingsReadBackAsSameConfiguration() throws IOException {
+    // In the POSIX locale, Java cannot represent a path that is not ASCII.
+    String letter = "UTF-8".equals(System.getProperty("sun.jnu.encoding")) ? "ü" : "u";
     NodeSettings settings =
         read(
-            Map.of("seeds", List.of("a:1", "b:2"), "data", "d # \"x\" ü"),
+            Map.of("seeds", List.of("a:1", "b:2"), "data", "d # \"x\" " + letter),
             Map.of("KRINGLE_START_TIMEOUT", "7s"),
             Optional.empty(),
             Map.of());
