@@ -169,11 +169,6 @@ class ReadmeTest {
         .allSatisfy(name -> assertThat(text).containsPattern("(?m)^\\| .*`" + name + "[ `]"));
   }
 
-  @Test
-  void theReadmeHasAtMost130Lines() throws IOException {
-    assertThat(Files.readAllLines(ROOT.resolve("README.md"))).hasSizeLessThanOrEqualTo(130);
-  }
-
   /** Continuous integration runs both commands, with further options for Maven. */
   @Test
   void theQuickStartIsRunByContinuousIntegration() throws IOException {

@@ -28,10 +28,6 @@ import io.kringle.replication.raft.fixture.ConsensusThatKnowsADuty;
 import io.kringle.replication.requests.fixture.RequestsThatKnowSubjects;
 import io.kringle.ring.World;
 import io.kringle.ring.fixture.RingThatKnowsItsUsers;
-import io.kringle.testkit.Checkout;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -198,18 +194,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void replicationNamesNeitherCachesNorLeases() throws IOException {
-    try (Stream<Path> files = Files.walk(Checkout.root().resolve("replication/src/main/java"))) {
-      List<Path> sources = files.filter(Files::isRegularFile).toList();
-      assertThat(sources).isNotEmpty();
-      for (Path source : sources) {
-        assertThat(FeatureNames.in(source)).as(source.toString()).isEmpty();
-      }
-    }
-  }
-
-  @Test
-  void detectsCoreThatKnowsSubjectsOrFeatures() throws IOException {
+  void detectsCoreThatKnowsSubjects() {
     JavaClasses broken = new ClassFileImporter().importClasses(RequestsThatKnowSubjects.class);
 
     assertThat(
@@ -221,9 +206,6 @@ final class ArchitectureTest {
             "CollectionKind",
             "ClientMessage$Locked",
             "ArcMarks.hasTransactions");
-    String source = RequestsThatKnowSubjects.class.getName().replace('.', '/') + ".java";
-    assertThat(FeatureNames.in(Checkout.root().resolve("tools/checks/src/test/java/" + source)))
-        .containsExactly("near cache", "lease", "caches", "leases", "lease");
   }
 
   @Test

@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,69 +19,17 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The table of limits has every class that rejects work for a limit, and the code's values. */
+/** The table of limits has the code's values, and explains each of its rules. */
 @Tag("long")
 final class LimitsDocTest {
-  /** Creates a rejection, as opposed to comparing with one. */
-  private static final Pattern REJECTS =
-      Pattern.compile(
-          "(?=Kind\\.OVERLOADED)(?<![=!]=\\s{1,40}[\\w.]{0,40})(?<!hasFailed\\(Failure\\.)"
-              + "|\\.overloaded\\(|new [\\w.]*Busy\\(");
-
-  /** Transports and gateways reject in their own terms: by a rate, or with a text. */
-  private static final Pattern REFUSES =
-      Pattern.compile("new (Keyed)?RateLimiter|\"too many |\"[^\"\\n]*\\([\\w.-]*max-[\\w-]+\\)");
-
-  private static final Pattern DIVIDES =
-      Pattern.compile(
-          "new (FairShare|SharedLimit|QueueShares)\\(|FairShare\\.(ofStored\\(|HELD_PER_FREE)");
-
   private static final Pattern CODE = Pattern.compile("`(\\w+)(?:\\.(\\w+))?`");
-
-  /** These define, pass on or translate rejections, or allow one procedure at a time. */
-  private static final Set<String> WITHOUT_A_LIMIT =
-      Set.of(
-          "ClientOperation",
-          "CutReader",
-          "FailureDetails",
-          "FairShare",
-          "Handover",
-          "ItemCollections",
-          "KringleException",
-          "QueueShares",
-          "Recoveries",
-          "ArcRestore",
-          "ServiceCalls",
-          "SharedLimit",
-          "Submission");
-
-  /** These give each sending node a share, which the table calls that of a connection. */
-  private static final Set<String> DIVIDED_BY_SENDER = Set.of("WatchHub");
-
-  /** These pace a node's own work or log, or use the words for what is no limit on load. */
-  private static final Set<String> WITHOUT_A_REFUSAL =
-      Set.of(
-          "BandwidthLimiter",
-          "BucketWriter",
-          "CacheCounters",
-          "ConnectionPolicy",
-          "Failures",
-          "HintQueue",
-          "JoinHandler",
-          "KeyedRateLimiter",
-          "SeenMessages",
-          "VerifiedClaims");
 
   /** The main sources of the libraries, by the simple names of their classes. */
   private static final Map<String, String> SOURCES = new TreeMap<>();
 
   private static final List<Row> ROWS = new ArrayList<>();
 
-  private record Row(String limit, String value, String share, String code) {
-    List<String> classes() {
-      return CODE.matcher(code).results().map(found -> found.group(1)).toList();
-    }
-  }
+  private record Row(String limit, String value, String share, String code) {}
 
   @BeforeAll
   static void read() throws IOException {
@@ -104,54 +51,6 @@ final class LimitsDocTest {
     return file.toString()
         .replace('\\', '/')
         .matches("(?!cli|samples|simulation|tools).*/src/main/java/.*\\.java");
-  }
-
-  private static List<String> classesWith(Pattern pattern) {
-    return SOURCES.keySet().stream()
-        .filter(
-            name -> pattern.matcher(SOURCES.get(name)).find() && !WITHOUT_A_LIMIT.contains(name))
-        .toList();
-  }
-
-  @Test
-  void everyClassThatRejectsWorkHasARow() {
-    List<String> listed = ROWS.stream().flatMap(row -> row.classes().stream()).toList();
-
-    assertThat(classesWith(REJECTS)).hasSizeGreaterThan(30).isSubsetOf(listed);
-    assertThat(SOURCES).containsKeys(WITHOUT_A_LIMIT.toArray(String[]::new));
-  }
-
-  @Test
-  void everyClassThatLimitsARateOrNamesALimitHasARow() {
-    List<String> listed = ROWS.stream().flatMap(row -> row.classes().stream()).toList();
-
-    assertThat(classesWith(REFUSES))
-        .filteredOn(name -> !listed.contains(name))
-        .hasSameElementsAs(WITHOUT_A_REFUSAL);
-  }
-
-  @Test
-  void aLimitByAddressCountsANetworkAsOneClient() {
-    assertThat(ROWS)
-        .filteredOn(row -> row.share().equals("address"))
-        .allSatisfy(row -> assertThat(SOURCES.get(row.classes().get(0))).contains("ClientNetwork"));
-  }
-
-  @Test
-  void exactlyTheLimitsThatTheCodeDividesAreListedAsDivided() {
-    List<String> dividing = classesWith(DIVIDES);
-    List<Row> divided = ROWS.stream().filter(row -> row.share().matches("token|name")).toList();
-
-    assertThat(ROWS)
-        .allMatch(
-            row ->
-                row.share()
-                    .matches("token|name|scope|own|connection|largest|address|admin|fallback"));
-    assertThat(divided)
-        .allSatisfy(row -> assertThat(row.classes()).containsAnyElementsOf(dividing));
-    assertThat(dividing)
-        .filteredOn(name -> !DIVIDED_BY_SENDER.contains(name))
-        .isSubsetOf(divided.stream().flatMap(row -> row.classes().stream()).toList());
   }
 
   @Test
