@@ -6,6 +6,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.admission.CallWindows;
 import io.kringle.node.spi.admission.Lane;
+import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.observe.ApiOperation;
 import io.kringle.node.spi.observe.OperationTimers;
 import io.kringle.node.spi.observe.Tracing;
@@ -14,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,6 +25,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * otherwise {@code OUTCOME_UNKNOWN}. Calls beyond the limit fail immediately. A result that waits
  * for a callback thread counts as a call.
  */
-public final class CallQueue extends FutureFactory {
+public final class CallQueue {
   private static final int BATCH = 256;
 
   /** Extra capacity beyond the limit, for health and metrics calls. */
@@ -41,6 +45,7 @@ public final class CallQueue extends FutureFactory {
 
   private final int limit;
   private final Executor loop;
+  private final CountingCompleter callbacks;
   private final SetupGuard waiter;
   private final LongSupplier nanos;
   private final OperationTimers times;
@@ -82,9 +87,9 @@ public final class CallQueue extends FutureFactory {
       Waiter waiter,
       LongSupplier nanos,
       OperationTimers times) {
-    super(callbacks);
     this.limit = limit;
     this.loop = loop;
+    this.callbacks = new CountingCompleter(callbacks);
     this.waiter = new SetupGuard(waiter);
     this.nanos = nanos;
     this.times = times;
@@ -111,11 +116,6 @@ public final class CallQueue extends FutureFactory {
     public String description() {
       return "calls of the Java API";
     }
-  }
-
-  @Override
-  Waiter waiter() {
-    return waiter;
   }
 
   /** Throws {@link IllegalStateException} if the current thread must not wait for a stage. */
@@ -294,6 +294,77 @@ public final class CallQueue extends FutureFactory {
         ApiOperation.of(operation), request, Integer.MAX_VALUE, ApiFailures::of, new Demand());
   }
 
+  /** Returns a stage for a method of the Java API, with the outcome of another stage. */
+  public <T> KringleFuture<T> expose(CompletionStage<T> source) {
+    return forApi(new NodeFuture<T>(waiter).follow(source));
+  }
+
+  /**
+   * Like {@code thenCompose}, for a part of an operation that runs the application's code, such as
+   * its codec. That part never runs on an event loop; see {@link Continuation}.
+   */
+  public <T, U> KringleFuture<U> composeOffLoop(
+      CompletionStage<T> source, Function<? super T, ? extends CompletionStage<U>> rest) {
+    return new Continuation<>(new NodeFuture<T>(waiter).follow(source), callbacks, this::nanos)
+        .continueWith(rest);
+  }
+
+  /** Like {@link #composeOffLoop}, for a function that returns the result itself. */
+  public <T, U> KringleFuture<U> applyOffLoop(
+      CompletionStage<T> source, Function<? super T, ? extends U> function) {
+    return composeOffLoop(
+        source, value -> CompletableFuture.<U>completedFuture(function.apply(value)));
+  }
+
+  /** Like {@link #applyOffLoop}, for a function that reads values of a type with its codec. */
+  public <T, U> KringleFuture<U> decode(
+      KringleFuture<T> source, PayloadType<?> type, Function<? super T, ? extends U> read) {
+    return type.isRaw()
+        ? forApi(new NodeFuture<U>(waiter).followUnwrapped(source.onLoop().thenApply(read)))
+        : applyOffLoop(source, read);
+  }
+
+  /** Like {@link #expose}, for a result that must be closed; see {@link NodeFuture#own}. */
+  public <T> KringleFuture<T> own(CompletionStage<T> source, Consumer<? super T> release) {
+    return own(source, release, () -> {});
+  }
+
+  /** Like {@link #own(CompletionStage, Consumer)}, for an operation that can end early. */
+  public <T> KringleFuture<T> own(
+      CompletionStage<T> source, Consumer<? super T> release, Runnable withdraw) {
+    return forApi(new NodeFuture<T>(waiter).own(source, release, withdraw));
+  }
+
+  /**
+   * Runs a method of the Java API that validates its arguments on the caller's thread. An {@link
+   * IllegalArgumentException} becomes a future that fails with {@code INVALID}, as {@link
+   * KringleFuture} promises.
+   */
+  public <T> KringleFuture<T> validating(Supplier<KringleFuture<T>> method) {
+    try {
+      return method.get();
+    } catch (IllegalArgumentException invalid) {
+      return failed(ApiFailures.invalid(invalid));
+    }
+  }
+
+  /**
+   * Sets the only listener for the cancellation of a call that the application does not hold yet.
+   * It runs on the thread that cancels, and must not block.
+   */
+  public void whenCancelled(KringleFuture<?> call, Runnable action) {
+    ((NodeFuture<?>) ForwardingStage.unwrap(call)).demand.whenCancelled(action);
+  }
+
+  /** Returns a failed future for a method of the Java API. */
+  public <T> KringleFuture<T> failed(KringleException failure) {
+    return expose(CompletableFuture.failedFuture(failure));
+  }
+
+  private <T> KringleFuture<T> forApi(NodeFuture<T> future) {
+    return new ApiFuture<>(future, callbacks, null);
+  }
+
   /** Runs one batch of queued calls. The rest go into a later step, so other steps get a turn. */
   private void enter(ProtocolStack stack) {
     expected.set(null);
@@ -335,7 +406,6 @@ public final class CallQueue extends FutureFactory {
   }
 
   /** Returns the node's monotonic time in nanoseconds. */
-  @Override
   public long nanos() {
     return nanos.getAsLong();
   }
