@@ -1,14 +1,18 @@
 package io.kringle.node.spi;
 
+import io.kringle.DurationText;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -25,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the result must be closed, create the future with {@link #own}.
  */
-public final class NodeFuture<T> extends BlockingStage<T> implements KringleFuture<T> {
+public final class NodeFuture<T> extends CompletableFuture<T> implements KringleFuture<T> {
+  final Waiter waiter;
+  final Demand demand;
+
   /** Null unless this stage may depend on a result that must be closed. */
   private volatile @Nullable Ownership ownership;
 
@@ -38,7 +45,8 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
   }
 
   NodeFuture(Waiter waiter, Demand demand) {
-    super(waiter, demand);
+    this.waiter = waiter;
+    this.demand = demand;
   }
 
   /** Completes this future with the outcome of a stage, and returns it. */
@@ -199,8 +207,8 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
     return hasLeft;
   }
 
-  @Override
-  boolean abandon() {
+  /** Ends a wait without a result. Returns false if the caller must take the result after all. */
+  private boolean abandon() {
     List<Ownership.Resource<?>> resources = leave();
     boolean isWithdrawn = false;
     for (Ownership.Resource<?> resource : resources) {
@@ -241,12 +249,127 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
   }
 
   @Override
-  void addReader() {
-    addReaders(this, 1);
+  public T await() {
+    waiter.checkMayBlock();
+    try {
+      return get();
+    } catch (InterruptedException interrupt) {
+      throw interrupted(interrupt);
+    } catch (ExecutionException failed) {
+      throw unwrap(failed);
+    }
   }
 
   @Override
-  String fate() {
+  public T await(Duration timeout) {
+    waiter.checkMayBlock();
+    try {
+      return get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException interrupt) {
+      throw interrupted(interrupt);
+    } catch (ExecutionException failed) {
+      throw unwrap(failed);
+    } catch (TimeoutException expired) {
+      throw new KringleException(
+          KringleException.Kind.TIMEOUT,
+          "no result within " + DurationText.of(timeout) + fate(),
+          expired);
+    }
+  }
+
+  private KringleException interrupted(InterruptedException interrupt) {
+    Thread.currentThread().interrupt();
+    return new KringleException(
+        KringleException.Kind.OUTCOME_UNKNOWN,
+        "interrupted while waiting for a result" + fate(),
+        interrupt);
+  }
+
+  /** A derived stage can also fail with an exception of the application, which keeps its stack. */
+  private static RuntimeException unwrap(ExecutionException failed) {
+    Throwable cause = failed.getCause();
+    if (cause instanceof KringleException known) {
+      return known.withCurrentStack();
+    }
+    if (cause instanceof Error error) {
+      throw error;
+    }
+    return cause instanceof RuntimeException unchecked ? unchecked : new CompletionException(cause);
+  }
+
+  @Override
+  public T getNow(T valueIfAbsent) {
+    addReaders(this, 1);
+    return super.getNow(valueIfAbsent);
+  }
+
+  @Override
+  public T join() {
+    boolean interrupted = false;
+    while (true) {
+      try {
+        beforeWaiting(Waiter.FOREVER);
+        break;
+      } catch (InterruptedException interrupt) {
+        // An interrupt does not end a join, in virtual time either.
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return super.join();
+  }
+
+  @Override
+  public T get() throws InterruptedException, ExecutionException {
+    try {
+      beforeWaiting(Waiter.FOREVER);
+      return super.get();
+    } catch (InterruptedException interrupt) {
+      return resultDespite(interrupt);
+    }
+  }
+
+  @Override
+  public T get(long timeout, TimeUnit unit)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    try {
+      return super.get(beforeWaiting(unit.toNanos(timeout)), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException interrupt) {
+      return resultDespite(interrupt);
+    } catch (TimeoutException expired) {
+      if (abandon()) {
+        throw expired;
+      }
+      return super.get();
+    }
+  }
+
+  private T resultDespite(InterruptedException interrupt)
+      throws InterruptedException, ExecutionException {
+    if (abandon()) {
+      throw interrupt;
+    }
+    Thread.currentThread().interrupt();
+    return super.get();
+  }
+
+  /** Returns the real time in nanoseconds for which the thread may block. */
+  private long beforeWaiting(long timeoutNanos) throws InterruptedException {
+    addReaders(this, 1);
+    if (isDone()) {
+      return 0;
+    }
+    waiter.checkMayBlock();
+    demand.raise();
+    return waiter.waitInVirtualTime(this, timeoutNanos);
+  }
+
+  /**
+   * Returns the end of a message about an abandoned wait, which tells the fate of the operation.
+   */
+  private String fate() {
     return ownership instanceof Ownership.Resource<?> ? "" : "; the operation continues";
   }
 
@@ -429,5 +552,69 @@ public final class NodeFuture<T> extends BlockingStage<T> implements KringleFutu
   public NodeFuture<T> whenCompleteAsync(
       BiConsumer<? super T, ? super Throwable> action, Executor executor) {
     return derived(super.whenCompleteAsync(action, guarded(executor)));
+  }
+
+  // The JDK implements each of the following variants separately, which would bypass the overrides
+  // above. So each calls its general form.
+
+  @Override
+  public <U> CompletableFuture<U> thenApplyAsync(Function<? super T, ? extends U> function) {
+    return thenApplyAsync(function, defaultExecutor());
+  }
+
+  @Override
+  public CompletableFuture<Void> thenAcceptAsync(Consumer<? super T> action) {
+    return thenAcceptAsync(action, defaultExecutor());
+  }
+
+  @Override
+  public <U> CompletableFuture<U> thenComposeAsync(
+      Function<? super T, ? extends CompletionStage<U>> function) {
+    return thenComposeAsync(function, defaultExecutor());
+  }
+
+  @Override
+  public <U> CompletableFuture<U> handleAsync(
+      BiFunction<? super T, Throwable, ? extends U> function) {
+    return handleAsync(function, defaultExecutor());
+  }
+
+  @Override
+  public CompletableFuture<T> whenCompleteAsync(BiConsumer<? super T, ? super Throwable> action) {
+    return whenCompleteAsync(action, defaultExecutor());
+  }
+
+  @Override
+  public <U, V> CompletableFuture<V> thenCombineAsync(
+      CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> function) {
+    return thenCombineAsync(other, function, defaultExecutor());
+  }
+
+  @Override
+  public <U> CompletableFuture<Void> thenAcceptBoth(
+      CompletionStage<? extends U> other, BiConsumer<? super T, ? super U> action) {
+    return thenCombine(other, withoutResult(action));
+  }
+
+  @Override
+  public <U> CompletableFuture<Void> thenAcceptBothAsync(
+      CompletionStage<? extends U> other, BiConsumer<? super T, ? super U> action) {
+    return thenAcceptBothAsync(other, action, defaultExecutor());
+  }
+
+  @Override
+  public <U> CompletableFuture<Void> thenAcceptBothAsync(
+      CompletionStage<? extends U> other,
+      BiConsumer<? super T, ? super U> action,
+      Executor executor) {
+    return thenCombineAsync(other, withoutResult(action), executor);
+  }
+
+  private static <A, B> BiFunction<A, B, @Nullable Void> withoutResult(BiConsumer<A, B> action) {
+    Objects.requireNonNull(action, "the action is null");
+    return (first, second) -> {
+      action.accept(first, second);
+      return null;
+    };
   }
 }
