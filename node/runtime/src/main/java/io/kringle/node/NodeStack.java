@@ -49,9 +49,12 @@ import io.kringle.replication.service.ServiceHost;
 import io.kringle.replication.timing.SlowLog;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
+import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
+import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
+import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
@@ -83,7 +86,7 @@ import org.jspecify.annotations.Nullable;
  * real nodes run the same stack. The constructor chooses the parts that differ between a member and
  * a client.
  */
-public final class NodeStack extends ContactEvents implements ProtocolStack {
+public final class NodeStack implements Inbound, ProtocolStack {
   private final World world;
   private final Membership ring;
   private final Router router;
@@ -380,13 +383,43 @@ public final class NodeStack extends ContactEvents implements ProtocolStack {
   }
 
   @Override
-  public Optional<Id> ringId() {
-    return ring.ringId();
+  public void contactFailed(Endpoint endpoint, String reason) {
+    ring.contactFailed(endpoint, reason);
   }
 
   @Override
-  Membership membership() {
-    return ring;
+  public void contactRefused(Endpoint endpoint, String reason) {
+    ring.contactRefused(endpoint, reason);
+  }
+
+  @Override
+  public void otherRing(Endpoint endpoint, OtherRing other, String reason) {
+    ring.otherRing(endpoint, other, reason);
+  }
+
+  @Override
+  public void claimed(Endpoint member, String reason) {
+    ring.claimed(member, reason);
+  }
+
+  @Override
+  public void contactIsSelf(Endpoint endpoint) {
+    ring.contactIsSelf(endpoint);
+  }
+
+  @Override
+  public void dialBackFailed(Endpoint endpoint, boolean certain, String reason) {
+    ring.dialBackFailed(endpoint, certain, reason);
+  }
+
+  @Override
+  public void duplicateDetected(String reason) {
+    ring.duplicateDetected(reason);
+  }
+
+  @Override
+  public Optional<Id> ringId() {
+    return ring.ringId();
   }
 
   @Override
