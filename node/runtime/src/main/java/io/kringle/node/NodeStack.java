@@ -16,10 +16,7 @@ import io.kringle.node.config.Release;
 import io.kringle.node.config.StackConfig;
 import io.kringle.node.entry.SecondRingRisk;
 import io.kringle.node.health.HealthCheck;
-import io.kringle.node.health.MemberHealth;
 import io.kringle.node.health.UnreachableMembers;
-import io.kringle.node.lifecycle.ClientLifecycle;
-import io.kringle.node.lifecycle.MemberLifecycle;
 import io.kringle.node.metrics.StackMetrics;
 import io.kringle.node.spi.Features;
 import io.kringle.node.spi.Layer;
@@ -79,23 +76,19 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the protocol layers of a node, and dispatches each message to its layer. Simulated and
- * real nodes run the same stack. The constructor chooses the parts that differ between a member and
- * a client.
+ * real nodes run the same stack. What differs between a member and a client lies in the {@link
+ * Membership} and the {@link RolePart}, which the constructor chooses.
  */
 public final class NodeStack implements Inbound, ProtocolStack {
   private final World world;
   private final Membership ring;
   private final Router router;
   private final NatTraversal nat;
+  private final RolePart part;
   private final AllSubjects data;
-
-  /** Null in a client, which stores no replicas. */
-  private final @Nullable Replication replication;
-
   private final Lazy<ServiceHost> services;
   private final Layers layers;
   private final Lifecycle lifecycle;
@@ -156,12 +149,11 @@ public final class NodeStack implements Inbound, ProtocolStack {
 
     nat = new NatTraversal(world, ring, this::knownMembers, config.nat(), config.relay());
     ReplicationConfig replicating = config.replication();
-    replication =
-        self.isClient() ? null : new Replication(world, codec, ring, router, replicating, storage);
-    data =
-        replication == null
-            ? AllSubjects.ofClient(world, codec, ring, router, replicating)
-            : replication.subjects();
+    part =
+        ring instanceof Ring member
+            ? new MemberPart(world, codec, member, router, replicating, storage, remembered)
+            : new ClientPart(world, codec, ring, router, replicating);
+    data = part.subjects();
     if (config.defence().trust() == Trust.NO_NODE) {
       data.distrustRelays();
     }
@@ -187,22 +179,11 @@ public final class NodeStack implements Inbound, ProtocolStack {
             nat,
             () -> callers);
     layers = Features.startLayers(context, self.isClient());
-    if (replication == null) {
-      lifecycle = new ClientLifecycle(ring, layers, members()::enter);
-      health = new HealthCheck(ring);
-    } else {
-      Ring member = (Ring) ring;
-      member.nextHopFinder(router::towards);
-      Duration stopWithin = replicating.stop().within();
-      lifecycle =
-          new MemberLifecycle(world, member, replication, layers, stopWithin, members()::enter);
-      health = MemberHealth.follow(member, replication, remembered, replicating.replicas());
-    }
-    members().serve(this, Optional.ofNullable(replication));
+    lifecycle = part.newLifecycle(layers, members()::enter);
+    health = part.newHealthCheck();
+    members().serve(this, part.replication());
     TokenLookup.serve(this);
-    network
-        .links()
-        .prefer(new PinnedPeers(ring, Optional.ofNullable(replication), nat), router::contacts);
+    network.links().prefer(new PinnedPeers(ring, part.replication(), nat), router::contacts);
   }
 
   private ClientIdentities identities(Peer self, StackConfig config) {
@@ -241,24 +222,18 @@ public final class NodeStack implements Inbound, ProtocolStack {
    * Returns the replication layer of a member; throws {@link IllegalStateException} in a client.
    */
   public Replication replication() {
-    if (replication == null) {
-      throw new IllegalStateException("a client stores no replicas");
-    }
-    return replication;
+    return part.replication()
+        .orElseThrow(() -> new IllegalStateException("a client stores no replicas"));
   }
 
   /** Sets the {@linkplain Replication#onOutdated listener for an outdated disk} of a member. */
   public void onOutdated(Consumer<String> listener) {
-    if (replication != null) {
-      replication.onOutdated(listener);
-    }
+    part.onOutdated(listener);
   }
 
   /** Sets the task that {@linkplain Replication#onStorageRecovered restarts a member}. */
   public void onStorageRecovered(Runnable restart) {
-    if (replication != null) {
-      replication.onStorageRecovered(restart);
-    }
+    part.onStorageRecovered(restart);
   }
 
   @Override
@@ -314,9 +289,7 @@ public final class NodeStack implements Inbound, ProtocolStack {
     if (message instanceof RoutingMessage routed) {
       router.received(from, routed);
     } else if (message instanceof ReplicationMessage replicated) {
-      if (replication != null) {
-        replication.received(from, replicated);
-      }
+      part.received(from, replicated);
     } else if (message instanceof RingMessage maintained) {
       if (!members().intercept(from, maintained)) {
         ring.received(from, maintained);
@@ -371,9 +344,7 @@ public final class NodeStack implements Inbound, ProtocolStack {
     unreachable.failed(peer, reason);
     nat.unreachable(peer, reason);
     router.unreachable(peer, reason);
-    if (replication != null) {
-      replication.unreachable(peer);
-    }
+    part.unreachable(peer);
     layers.all().forEach(layer -> layer.unreachable(peer, reason));
   }
 
@@ -454,11 +425,7 @@ public final class NodeStack implements Inbound, ProtocolStack {
 
   @Override
   public void recover(long arc, RecoveryConsent consent, Consumer<Result<Recovery>> done) {
-    if (replication == null) {
-      done.accept(Result.failed(Failure.Kind.INVALID, "a client has no replica of any arc"));
-    } else {
-      replication.recover(arc, consent, done);
-    }
+    part.recover(arc, consent, done);
   }
 
   @Override
@@ -493,8 +460,7 @@ public final class NodeStack implements Inbound, ProtocolStack {
   @Override
   public MetricsSnapshot metrics() {
     MetricsSnapshot metrics =
-        StackMetrics.of(
-            ring, router.stats(), nat.stats(), Optional.ofNullable(replication), health());
+        StackMetrics.of(ring, router.stats(), nat.stats(), part.replication(), health());
     metrics.counter("clients.refused.messages", gate.refused());
     metrics.counter("clients.denied.messages", gate.denied());
     layers.all().forEach(layer -> layer.metrics(metrics));
@@ -512,9 +478,7 @@ public final class NodeStack implements Inbound, ProtocolStack {
     ring.checkInvariants();
     router.checkInvariants();
     nat.checkInvariants();
-    if (replication != null) {
-      replication.checkInvariants();
-    }
+    part.checkInvariants();
     layers.all().forEach(Layer::checkInvariants);
   }
 
