@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Copies data between two real nodes with the commands. */
 @Isolated("it captures the output of commands")
+@Tag("integration")
 final class BackupCommandTest {
   private static final Duration HOUR = Duration.ofHours(1);
 

@@ -17,11 +17,13 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests the commands that call and list entities. */
 @Isolated("it looks at what commands print")
+@Tag("integration")
 class EntityCommandTest {
   private static final EntityType<Long, Long> SUM = EntityType.of("sum", Long.class, Long.class);
   private static final EntityType<Long, Long> ABSENT =

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Embedded members that share a credential from {@code ring-key admit --group}. */
 @Isolated("it looks at what commands print")
+@Tag("integration")
 class GroupMembersTest {
   private final StringWriter err = new StringWriter();
   private final List<Kringle> nodes = new ArrayList<>();

@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests the commands that send headers, and that show failures and slow operations. */
 @Isolated("it looks at what commands print")
+@Tag("integration")
 class HeadersAndFailuresCommandTest {
   private static final String HEADER = " --header Tenant=a,b+c%d --header n=1";
   private static final Headers HEADERS = Headers.of(Map.of("tenant", "a,b+c%d", "n", "1"));

@@ -14,11 +14,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** The commands that inspect leases and manage pools. */
 @Isolated("it replaces a standard stream")
+@Tag("integration")
 class LeaseCommandTest {
   private static final Duration TTL = Duration.ofHours(1);
   private static Kringle node;

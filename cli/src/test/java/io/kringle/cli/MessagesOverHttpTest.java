@@ -19,10 +19,12 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
 /** Messages arrive byte for byte over server-sent events, and are printed so. */
+@Tag("integration")
 class MessagesOverHttpTest {
   private static Kringle node;
   private static EventStreamReader events;

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,7 @@ class MisplacedSecretTest {
   }
 
   @Test
+  @Tag("integration")
   void everyOptionThatReadsAFileIsTried() {
     PrintWriter ignored = new PrintWriter(Writer.nullWriter());
     Stream<String> tried = COMMANDS.stream().map(it -> it.substring(it.lastIndexOf(' ') + 1));

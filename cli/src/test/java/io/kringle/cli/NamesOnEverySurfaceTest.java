@@ -21,10 +21,12 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
 /** One name is one key, and one topic, to Java, to HTTP and to the command line's client. */
+@Tag("integration")
 class NamesOnEverySurfaceTest {
   private static final int MAX_SIZE = 60;
 

@@ -28,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -37,6 +38,7 @@ import picocli.CommandLine;
 
 /** What an operator sees of queues and schedules, and does with them, from a shell. */
 @Isolated("it replaces a standard stream")
+@Tag("integration")
 class QueueCommandTest {
   private static Kringle node;
 

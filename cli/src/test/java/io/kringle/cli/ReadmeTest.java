@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Checks that the commands in README.md and in the guides work as documented. */
+@Tag("integration")
 class ReadmeTest {
   private static final Path ROOT = root();
   private static final String GETTING_STARTED = "docs/getting-started.md";
@@ -97,7 +98,6 @@ class ReadmeTest {
 
   /** Needs bash and curl. */
   @Test
-  @Tag("integration")
   void documentedHttpRequestsGetDocumentedResponses() throws IOException, InterruptedException {
     List<String> requests = code("HTTP").stream().filter(line -> line.startsWith("curl ")).toList();
     assertThat(requests).hasSizeGreaterThan(10);

@@ -11,11 +11,13 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests the commands that inspect and repair sagas. */
 @Isolated("it replaces a standard stream")
+@Tag("integration")
 class SagaCommandTest {
   private static String run(Kringle node, int exit, String arguments) {
     StringWriter err = new StringWriter();

@@ -8,9 +8,11 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The routes for backup and restore, on a ring that has data. */
+@Tag("integration")
 final class BackupHttpTest extends GatewayFixture {
   private static final String PLAN = "?backup=1&base=1000&recoveries=1";
 

@@ -18,9 +18,11 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** BodyReader that are not taken, over sockets: the answer reaches who has not read it yet. */
+@Tag("integration")
 class RefusedBodyTest {
   private static final int LIMIT = 1 << 10;
 

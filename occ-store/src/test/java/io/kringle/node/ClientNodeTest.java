@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starting a client in this JVM, with real sockets and a data directory. */
+@Tag("integration")
 final class ClientNodeTest {
 
   @Test

@@ -10,10 +10,12 @@ import io.kringle.testkit.FreeAddresses;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node advertises an address at which the members cannot dial it. */
+@Tag("integration")
 class UnreachableNodeTest {
   private static Kringle member;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a simulated node keeps when it restarts, loses its disk or moves to another id. */
@@ -18,12 +19,14 @@ final class SimulatedDisksTest {
   }
 
   @Test
+  @Tag("integration")
   void onlyANodeWithADataDirectoryKeepsItsRecords() {
     assertThat(survivesACrash(SimulatedRing.builder())).isTrue();
     assertThat(survivesACrash(SimulatedRing.builder().withoutDataDirectories())).isFalse();
   }
 
   @Test
+  @Tag("integration")
   void aNodeThatLosesItsIdReturnsAtItsAddress() {
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start()) {
       ring.run(Duration.ofSeconds(10));

@@ -20,6 +20,7 @@ import io.kringle.routing.messages.RoutingMessage.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests and their answers, without faults of the network. */
@@ -50,6 +51,7 @@ class AskTest {
   }
 
   @Test
+  @Tag("integration")
   void manyRequestsOfOneHopCostTwoMessagesEach() {
     owner.echo();
     List<Answers> answers = new ArrayList<>();

@@ -11,6 +11,7 @@ import io.kringle.routing.messages.RoutingMessage.Holders;
 import io.kringle.routing.table.Backpointers;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The nodes that have a peer in their tables hear of its death from its predecessor. */
@@ -34,6 +35,7 @@ class BackpointersTest {
   }
 
   @Test
+  @Tag("integration")
   void predecessorNotifiesNodesThatHaveDeadNodeInRoutingTable() {
     TestRing ring = ringOf(100);
     Node victim = ring.nodes.get(40);

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages past hostile nodes, and the parts of a search. */
@@ -26,6 +27,7 @@ class OwnerSearchTest {
   private static final int WORDS = 200;
 
   @Test
+  @Tag("integration")
   void secureRoutingDeliversEveryMessageDespiteHostileNodes() {
     assertThat(new HostileRing(NODES, SecureRoutingConfig.AMONG_ADMITTED).send(WORDS))
         .isEqualTo(WORDS);
@@ -39,6 +41,7 @@ class OwnerSearchTest {
   }
 
   @Test
+  @Tag("integration")
   void requestIsAnsweredOnlyByVerifiedOwner() {
     HostileRing ring = new HostileRing(NODES, SecureRoutingConfig.AMONG_ADMITTED);
     Peer by = ring.peers.get(1);
@@ -50,6 +53,7 @@ class OwnerSearchTest {
   }
 
   @Test
+  @Tag("integration")
   void signedAddressesPreventContactingForgedAddresses() {
     HostileRing ring = HostileRing.inPublic(NODES);
     assertThat(ring.send(WORDS)).isEqualTo(WORDS);
@@ -61,6 +65,7 @@ class OwnerSearchTest {
    * answer in its place.
    */
   @Test
+  @Tag("integration")
   void nodeThatJoinedThroughHostileSeedFindsTrueNeighbours() {
     HostileRing ring = HostileRing.inPublic(NODES);
     Peer newcomer = TestRing.peers(TestRing.ids(2, 1)).get(0);

@@ -15,6 +15,7 @@ import io.kringle.routing.table.RoutingTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How routing tables are filled and kept. */
@@ -35,6 +36,7 @@ class TableMaintenanceTest {
   }
 
   @Test
+  @Tag("integration")
   void periodicRowExchangeFillsEmptyRoutingTables() {
     TestRing ring = TestRing.of(60);
     TestRing full = TestRing.of(60).fillTables();

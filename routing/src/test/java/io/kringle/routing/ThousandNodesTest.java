@@ -8,12 +8,14 @@ import io.kringle.routing.TestRing.Node;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rowstron, Druschel 2001, section 2.4: fewer than log16 N hops on average. */
 class ThousandNodesTest {
 
   @Test
+  @Tag("integration")
   void requestsInThousandNodeRingAverageFewerThanThreeHops() {
     TestRing ring = new TestRing(1, TestRing.ids(1, 1_000), RouterConfig.DEFAULT, false);
     ring.fillTables();

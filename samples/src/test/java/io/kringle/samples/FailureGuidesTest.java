@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the guides' examples of retries, heartbeats and expected errors. */
+@Tag("integration")
 class FailureGuidesTest {
   private static Kringle node;
 

@@ -3,8 +3,10 @@ package io.kringle.samples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class HelloClientTest {
   @Test
   void theCountOutlivesTheClient() {

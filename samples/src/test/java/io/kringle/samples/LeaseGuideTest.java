@@ -9,9 +9,11 @@ import io.kringle.Lease;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the examples of docs/leases.md on a real node. */
+@Tag("integration")
 class LeaseGuideTest {
 
   private final List<String> done = new CopyOnWriteArrayList<>();

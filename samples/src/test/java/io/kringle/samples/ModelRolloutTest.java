@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the examples of the guide to blobs on real nodes. */
 @Timeout(120)
+@Tag("integration")
 class ModelRolloutTest {
   private final byte[] weights = new byte[100_000];
   @TempDir Path directory;

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RateLimitsTest {
   @Test
+  @Tag("integration")
   void twoInstancesShareTheLimitOfEachMinute() {
     try (SimulatedRing<RateLimits> ring =
         SimulatedRing.builder().nodes(2).service(RateLimits::new).start()) {

@@ -13,6 +13,7 @@ import io.kringle.samples.ShoppingCart.Command;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a durable entity as a function, and on a simulated ring. */
@@ -26,6 +27,7 @@ class ShoppingCartTest {
   }
 
   @Test
+  @Tag("integration")
   void aRepeatedCheckOutGetsTheFirstReply() {
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder().nodes(3).seed(1).beforeJoin(Auction::register).start()) {

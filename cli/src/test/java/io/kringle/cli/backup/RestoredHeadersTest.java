@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Headers, times and failures are part of a backup. */
@@ -96,6 +97,7 @@ final class RestoredHeadersTest {
   }
 
   @Test
+  @Tag("integration")
   void theOutboxAndTimersOfAnEntityKeepTheirHeaders() throws IOException {
     EntityType<String, String> sender = EntityType.of("sender", String.class, String.class);
     EntityType<String, String> receiver = EntityType.of("receiver", String.class, String.class);

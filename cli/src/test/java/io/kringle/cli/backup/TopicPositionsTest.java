@@ -145,6 +145,7 @@ final class TopicPositionsTest {
   }
 
   @Test
+  @Tag("integration")
   void aStartBeyondTheEndOfARestoredTopicMeansTheFirstMessageAfterTheRestore() throws IOException {
     SimulatedRing<Kringle> restored = restoreSkewed(7);
     publish(restored, 0, texts("new", 3));

@@ -12,11 +12,13 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A node that hangs takes connections, and says nothing on them. */
 @Timeout(60)
+@Tag("integration")
 class SilentNodeTest {
   /** It may pass before or after the connection is made, and the messages differ in that. */
   private static final Duration TIMEOUT = Duration.ofMillis(50);

@@ -25,6 +25,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Slow clients, on a clock that only the test advances. */
@@ -52,6 +53,7 @@ class EnrollmentServerTest {
   }
 
   @Test
+  @Tag("integration")
   void idleConnectionsAreLimitedAndBlockNoOtherClient() throws IOException {
     CompletableFuture<Integer> issued = serve(Duration.ofHours(1));
     for (int i = 0; i <= PendingConnections.MAX_PER_ADDRESS; i++) {

@@ -10,6 +10,7 @@ import javax.crypto.BadPaddingException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Failures of TLS are explained in Kringle's words, whatever the JDK says. */
@@ -32,6 +33,7 @@ final class ConnectionFailuresTest {
   }
 
   @Test
+  @Tag("integration")
   void noAlertOrUnexpectedRecordIsQuoted() throws NoSuchAlgorithmException {
     List<SSLException> all = new ArrayList<>();
     for (int alert = 0; alert <= 120; alert += 2) {

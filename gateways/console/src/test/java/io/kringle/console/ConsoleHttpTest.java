@@ -7,11 +7,13 @@ import io.kringle.Kringle;
 import io.kringle.fixtures.GatewayFixture;
 import java.net.URI;
 import java.net.http.HttpRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files of the web console. What they do in a browser is tested in {@code tools/browser}. */
+@Tag("integration")
 final class ConsoleHttpTest extends GatewayFixture {
   @Test
   void thePolicyForbidsInlineScriptsAndOtherOrigins() {

@@ -9,9 +9,11 @@ import java.net.http.HttpResponse;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The route that sends a message to the flooding mesh. */
+@Tag("integration")
 final class FloodHttpTest extends GatewayFixture {
   private static HttpResponse<String> flood(String query, byte[] body) {
     return send(at("/v1/flood" + query).POST(BodyPublishers.ofByteArray(body)));

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.LinkedCaseInsensitiveMap;
 
 /** A cached method returns on a hit what it returned on the miss, or runs again. */
+@Tag("integration")
 final class CachedResultsTest {
   private static final Item BUN = new Item("bun");
   private static ConfigurableApplicationContext context;

@@ -13,12 +13,14 @@ import io.kringle.KringleFuture;
 import io.kringle.entities.ActorEntity;
 import io.kringle.testkit.Await;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
 /** Tests that beans define the types of entities. */
+@Tag("integration")
 class EntityBeansTest {
   private static final EntityType<Long, Long> SUM = EntityType.of("sum", Long.class, Long.class);
   private static final EntityType<String, String> GREETER =

@@ -9,12 +9,14 @@ import io.micrometer.tracing.Tracer;
 import io.micrometer.tracing.propagation.Propagator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
 /** The node uses the application's observation registry without any configuration. */
+@Tag("integration")
 class ObservationsTest {
   @ImportAutoConfiguration(KringleTracingAutoConfiguration.class)
   static class Traced {

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.web.servlet.context.AnnotationConfigServletWebApplicationContext;
@@ -20,6 +21,7 @@ import org.springframework.session.MapSessionRepository;
 import org.springframework.session.SessionRepository;
 
 /** Tests when and how the starter provides the session repository. */
+@Tag("integration")
 final class SessionConfigurationTest {
   private static final Kringle NODE = Kringle.builder().set("store.timeout", "1m").startAndWait();
 

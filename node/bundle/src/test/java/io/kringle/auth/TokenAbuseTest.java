@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /** What the holder of a token cannot do to the other callers of a node, and what is logged. */
 @Isolated("it reads the log")
+@Tag("integration")
 final class TokenAbuseTest {
   private static final Logger AUDIT = (Logger) LoggerFactory.getLogger("io.kringle.audit");
 

@@ -10,9 +10,11 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The pages that the features add to the web console. */
+@Tag("integration")
 final class ConsolePagesTest extends GatewayFixture {
   private static final Pattern REFERENCE =
       Pattern.compile("(?:from '|src=\"|href=\")((?:\\.\\.?/|/console/)[^'\"]+)");

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.util.introspection.FieldSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -80,6 +81,7 @@ class DisconnectedRequestsTest {
           "");
 
   @Test
+  @Tag("integration")
   void aRequestDoesNotBeginAfterItsClientHasDisconnected() {
     Map<String, String> begun = new TreeMap<>();
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {

@@ -6,10 +6,12 @@ import io.kringle.fixtures.GatewayFixture;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Versions, tokens, offsets and ids may be any 64-bit number; only their feature limits them. */
+@Tag("integration")
 final class LargeNumbersHttpTest extends GatewayFixture {
   @ParameterizedTest
   @CsvSource(

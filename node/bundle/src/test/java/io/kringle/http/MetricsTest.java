@@ -22,11 +22,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What {@code promtool check metrics} looks at, and that docs/monitoring.md lists what there is.
  */
+@Tag("integration")
 final class MetricsTest extends GatewayFixture {
   private static final Pattern ROW = Pattern.compile("\\| `(kringle\\.[a-z.]+)` \\| .+ \\|");
 

@@ -16,11 +16,13 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The OpenAPI document is valid and complete, and {@link Contract} detects deviations from it. */
+@Tag("integration")
 final class OpenApiTest extends GatewayFixture {
   private static final String PATH = "/v1/openapi.json";
 

@@ -16,10 +16,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every event stream, requested as nginx does by default: with HTTP/1.0, and a read timeout. */
+@Tag("integration")
 final class ProxiedStreamsTest {
   private static final int TIMEOUT_MILLIS = 60_000;
   private static final String HEARTBEAT = ": still here";

@@ -10,10 +10,12 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A real node refuses what the table does not have, for every row of it. */
+@Tag("integration")
 final class RouteTableTest extends GatewayFixture {
   private static final List<String> METHODS =
       List.of("GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS");

@@ -7,11 +7,13 @@ import io.kringle.fixtures.GatewayFixture;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The routes of different features follow the same rules, and do not disturb each other. */
+@Tag("integration")
 final class RoutesAcrossFeaturesTest extends GatewayFixture {
   @Test
   void scanPagesAreFullDespiteLargeTopicData() {

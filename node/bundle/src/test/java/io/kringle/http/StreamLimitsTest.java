@@ -24,12 +24,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** As many event streams as there may be, and clients that leave: the node answers others. */
 @Isolated("it reads the log")
+@Tag("integration")
 class StreamLimitsTest {
   private static final int TIMEOUT_MILLIS = 60_000;
   private static final int MAX_SIZE = 1_000;

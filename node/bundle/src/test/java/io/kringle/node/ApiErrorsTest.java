@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * node: a bad argument fails the future, and neither throws nor restarts the node. The methods are
  * found by reflection, so a new feature is covered without a change to this test.
  */
+@Tag("integration")
 class ApiErrorsTest {
   /** These end the node. */
   private static final Set<String> SKIPPED = Set.of("leave", "startLeave", "stop", "ended");

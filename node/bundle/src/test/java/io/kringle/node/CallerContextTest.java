@@ -32,12 +32,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.MDC;
 
 /** The application's code sees the context of its caller, and leaves none behind. */
 @Isolated("it registers a thread-local for the whole JVM")
+@Tag("integration")
 final class CallerContextTest {
   private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Application code ends its own node. The stop timeout is so long that it cannot help. */
+@Tag("integration")
 final class StopFromCallbackTest {
   private static Kringle start() {
     return Kringle.builder().set("stop-timeout", "1h").startAndWait();

@@ -20,9 +20,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Waiting for a stage of a node on an event loop throws, and the node goes on. */
+@Tag("integration")
 final class WaitingOnTheLoopTest {
   private static final Kringle NODE = Kringle.builder().startAndWait();
 

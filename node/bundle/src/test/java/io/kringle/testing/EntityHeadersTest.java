@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -115,6 +116,7 @@ final class EntityHeadersTest extends HeadersRing {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("integration")
   void theLargestHeadersReachAllItemsOfALargeEffectThatAMessageCauses(boolean isHostedByClient) {
     List<TopicMessage> news = subscribe("news");
     List<Headers> messages = new CopyOnWriteArrayList<>();
@@ -134,6 +136,7 @@ final class EntityHeadersTest extends HeadersRing {
   }
 
   @Test
+  @Tag("integration")
   void eachEffectKeepsItsOwnHeadersAndBaggageThroughARestart() {
     List<TopicMessage> news = subscribe("news");
     List<Headers> timers = new CopyOnWriteArrayList<>();

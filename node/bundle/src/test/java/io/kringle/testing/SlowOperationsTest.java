@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members list their slowest operations, with the phase in which the time was spent. */
@@ -126,6 +127,7 @@ final class SlowOperationsTest {
   }
 
   @Test
+  @Tag("integration")
   void aMemberKeepsFewOperationsOfEachMinuteAndForgetsThem() {
     IntStream.range(0, 3).forEach(node -> ring.slowDisk(node, Duration.ofMillis(20)));
     IntStream.range(0, 200).forEach(i -> app.store().put("key", "v" + i).await());

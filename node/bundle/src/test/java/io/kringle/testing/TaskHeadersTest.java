@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tasks, schedules and the steps of sagas keep their headers. */
 final class TaskHeadersTest extends HeadersRing {
   @Test
+  @Tag("integration")
   void aTaskKeepsItsHeadersThroughRetriesDeathAndARestart() {
     KringleQueue<byte[]> queue = app.tasks().queue("mails", byte[].class);
     List<Headers> seen = new CopyOnWriteArrayList<>();

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A message of a topic keeps its headers and time, and a dead letter says when, where and why. */
@@ -29,6 +30,7 @@ final class TopicHeadersTest extends HeadersRing {
   }
 
   @Test
+  @Tag("integration")
   void aMessageHasTheSameHeadersAndTimeWhenItIsLiveAndAfterARestart() {
     List<TopicMessage> live = subscribe("orders");
     app.topics().publish("orders", new byte[] {1}, HEADERS).await();
@@ -88,6 +90,7 @@ final class TopicHeadersTest extends HeadersRing {
   }
 
   @Test
+  @Tag("integration")
   void hundredsOfSimultaneousDeadLettersAllHaveTheirReasons() {
     int count = 600;
     CompletableFuture<Void> failure = new CompletableFuture<>();
@@ -126,6 +129,7 @@ final class TopicHeadersTest extends HeadersRing {
   }
 
   @Test
+  @Tag("integration")
   void deadLettersAreAFindingUntilTheirTopicIsDeleted() {
     GroupMembership member =
         app.topics()

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A typed value reads back equal on every path of the Java API. */
@@ -72,6 +73,7 @@ final class TypedValuesTest {
   }
 
   @Test
+  @Tag("integration")
   void topicsAndServicesKeepAValue() {
     KringleTopic<Order> topic = node.topics().topic("orders", Order.class);
     get(topic.subscribe((order, message) -> received.add(order), SubscribeOptions.DEFAULT));
@@ -85,6 +87,7 @@ final class TypedValuesTest {
   }
 
   @Test
+  @Tag("integration")
   void tasksTheirResultsAndSchedulesKeepAValue() {
     KringleQueue<Order> queue = node.tasks().queue("orders", Order.class);
     queue.workWithResult(

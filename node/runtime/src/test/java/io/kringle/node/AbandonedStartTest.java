@@ -10,8 +10,10 @@ import io.kringle.KringleFuture;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.FreeAddresses;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class AbandonedStartTest {
 
   @Test

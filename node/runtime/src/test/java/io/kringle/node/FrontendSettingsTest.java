@@ -17,10 +17,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A front end that is added to the class path has settings of its own. */
+@Tag("integration")
 public final class FrontendSettingsTest {
   /** The settings below {@code kringle.echo}. */
   public record EchoSettings(int maxClients, boolean verbose) {

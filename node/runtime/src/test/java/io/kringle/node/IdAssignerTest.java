@@ -152,6 +152,7 @@ final class IdAssignerTest {
   }
 
   @Test
+  @Tag("integration")
   void nodesThatJoinAtOnceThroughDifferentSeedsGetEvenShares() {
     growEvenly(1, 20);
   }

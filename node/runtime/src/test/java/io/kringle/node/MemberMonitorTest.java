@@ -7,11 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A listener follows the members beyond its node's leaves. */
 final class MemberMonitorTest {
   @Test
+  @Tag("integration")
   void reportsEveryMemberOnceAndTheDepartureOfADistantOne() {
     VirtualRing ring = new VirtualRing(12, Map.of("ring.leaf-set-size", 8));
     assertThat(ring.stack(0).ring().leafSet().contains(ring.id(6))).isFalse();

@@ -8,9 +8,11 @@ import io.kringle.MemberChange;
 import io.kringle.testkit.Await;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Listeners on real threads, and across a restart, which a simulated node never does. */
+@Tag("integration")
 class MembersOnRealNodesTest {
 
   private final BlockingQueue<ArcChange> arcs = new LinkedBlockingQueue<>();

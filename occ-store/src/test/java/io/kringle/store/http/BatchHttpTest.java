@@ -13,11 +13,13 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Batches: each operation with a condition and a result of its own. */
+@Tag("integration")
 final class BatchHttpTest extends GatewayFixture {
   private static HttpResponse<String> batch(String operations) {
     return send(batch(node, operations));

@@ -7,11 +7,13 @@ import io.kringle.fixtures.GatewayFixture;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The header {@code Kringle-Fence}, and the routes of fences. */
+@Tag("integration")
 final class FencingHttpTest extends GatewayFixture {
   private static final String FENCE = "Kringle-Fence";
   private static final String FENCED = "urn:kringle:fenced";

@@ -10,11 +10,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Transactions over HTTP. The JSON in these tests has single quotes in place of double ones. */
+@Tag("integration")
 final class TransactionHttpTest extends GatewayFixture {
   private static HttpRequest.Builder request(String body) {
     return at("/v1/transactions").POST(BodyPublishers.ofString(body.replace('\'', '"')));

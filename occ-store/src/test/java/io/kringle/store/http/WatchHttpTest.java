@@ -22,9 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Watches over HTTP. */
+@Tag("integration")
 final class WatchHttpTest {
   private static final HttpClient CLIENT = GatewayFixture.CLIENT;
   private static Kringle node;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Increments through the Java API. */
@@ -89,6 +90,7 @@ final class CountersTest {
 
   /** Node 0 sends; each other node crashes in turn, so that most seeds lose the key's leader. */
   @Test
+  @Tag("integration")
   void eachIncrementInFlightDuringACrashGetsItsOwnSum() {
     SimulatedRing.builder()
         .nodes(3)

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Watches and near caches through the API that applications use, in virtual time. */
@@ -41,6 +42,7 @@ final class SimulatedWatchTest {
   }
 
   @Test
+  @Tag("integration")
   void prefixWatchReportsFinalStateDespiteNodeCrashes() {
     try (SimulatedRing<Kringle> ring = ring()) {
       for (int i = 0; i < 10; i++) {
@@ -63,6 +65,7 @@ final class SimulatedWatchTest {
   }
 
   @Test
+  @Tag("integration")
   void slowListenerGetsCoalescedLatestValue() {
     try (SimulatedRing<Kringle> ring = ring()) {
       List<CompletableFuture<Void>> takings = new ArrayList<>();

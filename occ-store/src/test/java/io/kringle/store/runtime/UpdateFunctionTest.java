@@ -8,6 +8,7 @@ import io.kringle.ServiceException;
 import io.kringle.testing.SimulatedRing;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -15,6 +16,7 @@ final class UpdateFunctionTest {
   /** {@code join} wraps the error of a call that the function has made. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("integration")
   void aServiceExceptionReachesTheCallerEvenIfItIsWrapped(boolean isWrapped) {
     ServiceException error = new ServiceException("no-funds");
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {

@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What no member of a group could handle, in Java and over HTTP. */
+@Tag("integration")
 final class DeadLettersHttpTest extends GatewayFixture {
   private static final GroupOptions HASTY =
       GroupOptions.DEFAULT.maxAttempts(3).retryDelay(Duration.ofMillis(1));

@@ -22,11 +22,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Topics: publishing, streams, anycasts and retention. */
+@Tag("integration")
 final class TopicsHttpTest extends GatewayFixture {
   /** Takes every anycast. */
   private record Willing(String reply) implements TopicHandler {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Subscribers that are offered an anycast: dead, slow, asked again, or too busy to remember. */
@@ -250,6 +251,7 @@ class AcceptorsTest {
   }
 
   @Test
+  @Tag("integration")
   void noMessageIsHandledTwiceWhileAcceptorsDie() {
     for (long seed = 1; seed <= 20; seed++) {
       Cluster cluster = Cluster.real(seed, 12);

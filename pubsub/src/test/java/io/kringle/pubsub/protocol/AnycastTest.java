@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -183,6 +184,7 @@ class AnycastTest {
   }
 
   @Test
+  @Tag("integration")
   void roundRobinSpreadsMessagesEvenly() {
     for (long seed = 1; seed <= 20; seed++) {
       assertThat(sixtyOffers(seed, AnycastOptions.Order.ROUND_ROBIN))
@@ -192,6 +194,7 @@ class AnycastTest {
   }
 
   @Test
+  @Tag("integration")
   void randomOrderSpreadsMessagesUniformly() {
     int[] sums = new int[6];
     for (long seed = 1; seed <= 20; seed++) {

@@ -15,6 +15,7 @@ import io.kringle.testkit.TestSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Subscribers that begin in the past come to the present without gap or repetition. */
@@ -39,6 +40,7 @@ class CatchingUpTest {
   }
 
   @Test
+  @Tag("integration")
   void subscriberFromOldestGetsStoredAndNewMessages() {
     for (long seed = 1; seed <= TestSize.of(5, 30); seed++) {
       Cluster cluster = Cluster.fixed(seed, 8, TopicsConfig.DEFAULT.withFanOut(2));

@@ -15,6 +15,7 @@ import io.kringle.ring.Id;
 import io.kringle.testkit.TestSize;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Topics over the real ring and the real router, while nodes come and go. */
@@ -57,6 +58,7 @@ class ChangingRingTest {
   }
 
   @Test
+  @Tag("integration")
   void subscribersMissNothingWhenInteriorTreeNodeDies() {
     for (long seed = 1; seed <= TestSize.of(3, 10); seed++) {
       Cluster cluster = Cluster.real(seed, 24);
@@ -94,6 +96,7 @@ class ChangingRingTest {
   }
 
   @Test
+  @Tag("integration")
   void newRootContinuesSequenceNumbersAfterRootDies() {
     for (long seed = 1; seed <= TestSize.of(5, 20); seed++) {
       Cluster cluster = Cluster.real(seed, 16);

@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages that no member of a group can handle: others go on, and they become dead letters. */
@@ -85,6 +86,7 @@ class DeadLetterTest {
   }
 
   @Test
+  @Tag("integration")
   void poisonMessageIsDeadLetteredWithoutBlockingOthers() {
     Cluster cluster = Cluster.fixed(1, 6);
     LongPredicate isPoison = sequence -> sequence == 7;
@@ -115,6 +117,7 @@ class DeadLetterTest {
   }
 
   @Test
+  @Tag("integration")
   void losesNoMessageWhenFailuresExceedRetryListLimit() {
     Cluster cluster = Cluster.fixed(2, 6);
     LongPredicate isPoison = sequence -> sequence % 2 == 0;

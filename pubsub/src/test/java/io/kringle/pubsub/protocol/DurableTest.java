@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Durable subscriptions keep their offset, whichever nodes die, and have one holder. */
@@ -317,6 +318,7 @@ class DurableTest {
 
   /** Wherever it is taken and whatever dies, nothing is skipped. */
   @Test
+  @Tag("integration")
   void noMessageIsLostWhenSubscriptionMovesBetweenNodes() {
     for (long seed = 1; seed <= 15; seed++) {
       Cluster cluster = Cluster.real(seed, 10);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -100,6 +101,7 @@ class SubscribersThroughFaultsTest {
   }
 
   @Test
+  @Tag("integration")
   void survivingSubscriberGetsEveryMessageOnceInOrder() {
     LongStream.rangeClosed(1, SEEDS).forEach(this::run);
   }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,6 +32,7 @@ final class ConsumerCostTest {
   /** No members stand for a durable subscription. The maximums are per 1 000 messages. */
   @ParameterizedTest
   @CsvSource({"0, 0, 80, 5, 120", "1, 1, 8500, 1020, 38000", "3, 16, 1750, 35, 1100"})
+  @Tag("integration")
   void aBacklogIsDeliveredAndCommittedCheaply(
       int members, int concurrency, long maxMessages, long maxEntries, long maxMillis) {
     try (SimulatedRing<Kringle> ring =

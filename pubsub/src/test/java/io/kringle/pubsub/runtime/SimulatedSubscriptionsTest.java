@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Subscriptions of all kinds through the API that applications use, in virtual time. */
@@ -89,6 +90,7 @@ final class SimulatedSubscriptionsTest {
   }
 
   @Test
+  @Tag("integration")
   void backpressuredSubscriberFromEarlierOffsetGetsEverything() {
     try (SimulatedRing<Kringle> ring = ring()) {
       publish(ring, 300);
@@ -109,6 +111,7 @@ final class SimulatedSubscriptionsTest {
   }
 
   @Test
+  @Tag("integration")
   void slowSubscriberIsNotifiedOfDroppedOldestMessages() {
     try (SimulatedRing<Kringle> ring = ring()) {
       SubscribeOptions options =
@@ -123,6 +126,7 @@ final class SimulatedSubscriptionsTest {
   }
 
   @Test
+  @Tag("integration")
   void durableSubscriptionResumesOnAnotherNodeAfterCrashOrStop() {
     for (boolean inOrder : List.of(true, false)) {
       try (SimulatedRing<Kringle> ring = ring()) {

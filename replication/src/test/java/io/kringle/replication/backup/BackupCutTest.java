@@ -26,6 +26,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Backups of a ring that uses transactions, which take their snapshots as one consistent cut. */
@@ -155,6 +156,7 @@ final class BackupCutTest {
 
   /** Without the pause, many transactions would commit between the first and the last snapshot. */
   @Test
+  @Tag("integration")
   void aSnapshotThatIsTakenLateHasNoLaterTransaction() {
     Cluster cluster =
         new Cluster(

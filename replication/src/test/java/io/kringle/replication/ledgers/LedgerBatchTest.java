@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -278,6 +279,7 @@ final class LedgerBatchTest {
   }
 
   @Test
+  @Tag("integration")
   void eachNodeKeepsItsOrderWhenSeveralAppendMuch() {
     List<List<Cluster.Answer<Appended>>> answers = new ArrayList<>();
     for (Cluster.Node node : cluster.live()) {

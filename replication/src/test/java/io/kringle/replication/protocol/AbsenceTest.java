@@ -7,6 +7,7 @@ import io.kringle.replication.messages.MemberMessage;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.Comparator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -99,6 +100,7 @@ final class AbsenceTest {
   /** A node that starts speaks to its groups first, and on a busy machine joins much later. */
   @ParameterizedTest
   @CsvSource({"2, 1", "20, 1", "20, 15"})
+  @Tag("integration")
   void returningMemberIsNotReplacedWhileStillJoiningRing(int awayFor, int joinsAfter) {
     Cluster cluster = cluster(6, 4, config(16, 1 << 20));
     for (Cluster.Node away : cluster.all()) {

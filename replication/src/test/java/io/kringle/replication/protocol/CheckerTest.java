@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -40,6 +41,7 @@ final class CheckerTest {
   private static final List<Long> REGRESSIONS = List.of(80L);
 
   @Test
+  @Tag("integration")
   void acknowledgedWritesSurviveRandomFaults() {
     for (long seed : seeds()) {
       Run run = new Run(seed);

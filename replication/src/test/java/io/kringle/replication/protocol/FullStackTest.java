@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -209,6 +210,7 @@ final class FullStackTest {
 
   /** Its id is a member still, but under another incarnation: first out, then in again. */
   @Test
+  @Tag("integration")
   void nodeThatReturnsWithEmptyDiskRejoinsItsGroups() {
     for (int seed = 0; seed < Integer.getInteger("comebacks", 10); seed++) {
       simulation = new Simulation(seed, message -> wire.decode(wire.encode(message)));

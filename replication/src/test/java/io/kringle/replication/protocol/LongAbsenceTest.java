@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,6 +51,7 @@ final class LongAbsenceTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @Tag("integration")
   void returningNodeCatchesUpAfterAllItsPeersWereReplaced(long seed) {
     Cluster.Node away = awayWhileOthersReplaceItsFellows(seed, seed % 2 == 0);
 
@@ -63,6 +65,7 @@ final class LongAbsenceTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
+  @Tag("integration")
   void returningNodeDropsReplicasOfGroupsThatRemovedIt(long seed) {
     Cluster.Node away = awayWhileOthersReplaceItsFellows(new Cluster(seed, UNMERGED), true);
     List<Long> kept =

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -69,6 +70,7 @@ final class RecordConsistencyTest {
   }
 
   @Test
+  @Tag("integration")
   void staleReadDuringSnapshotInstallSeesNoInconsistentState() {
     cluster.grow(3);
     assertThat(cluster.settles(Duration.ofMinutes(3))).as(cluster::describe).isTrue();

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An arc without a majority costs the others nothing. */
@@ -23,6 +24,7 @@ final class StuckArcTest {
   private final Cluster cluster = new Cluster(29);
 
   @Test
+  @Tag("integration")
   void blockedOperationDoesNotDelayOtherArcs() {
     cluster.grow(7);
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();

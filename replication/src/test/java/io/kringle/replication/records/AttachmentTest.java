@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The attachments of records, and their alarms. */
@@ -147,6 +148,7 @@ final class AttachmentTest {
 
   /** With keys this long, the leader holds fewer than 4 000 alarms. */
   @Test
+  @Tag("integration")
   void moreAlarmsThanALeaderHoldsAllFire() {
     start(1, ReplicationConfig.DEFAULT);
     int count = 4_500;

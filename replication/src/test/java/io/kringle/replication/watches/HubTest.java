@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Watches of directories, whose hints pass through hubs instead of the root. */
@@ -190,6 +191,7 @@ final class HubTest {
   }
 
   @Test
+  @Tag("integration")
   void aWatchUsesTheHubOnlyWhileItsDirectoryChanges() {
     WatchObserver observer = resting(WatchTarget.prefix(DIRECTORY));
     cluster.run(Duration.ofMinutes(5));

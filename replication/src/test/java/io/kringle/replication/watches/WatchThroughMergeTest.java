@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,6 +35,7 @@ class WatchThroughMergeTest {
   }
 
   @Test
+  @Tag("integration")
   void partitionedWatchReceivesAllDeletionsAfterArcMerge() {
     cluster.grow(8);
     assertThat(cluster.settles(SETTLING)).as(cluster::describe).isTrue();

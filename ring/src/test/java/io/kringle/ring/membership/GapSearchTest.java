@@ -11,6 +11,7 @@ import io.kringle.ring.membership.RingMessage.ProbeReply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node with a neighbour that is too far away looks for nodes in between. */
@@ -61,6 +62,7 @@ class GapSearchTest {
   }
 
   @Test
+  @Tag("integration")
   void searchBacksOffWhenGapHasNoPeers() {
     int looks = 0;
     int lately = 0;

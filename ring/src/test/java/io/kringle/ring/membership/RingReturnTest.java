@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that had a ring before: how it finds the others again, or serves alone. */
@@ -195,6 +196,7 @@ class RingReturnTest extends OneNode {
   }
 
   @Test
+  @Tag("integration")
   void forgetsPeerUnreachableForTwoWeeksWhileOthersRespond() {
     RememberedPeers memory = new RememberedPeers();
     Ring aging = new Ring(world, RingConfig.DEFAULT, SELF, memory);

@@ -11,6 +11,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,6 +59,7 @@ class EvenIdsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 5})
+  @Tag("integration")
   void sharesAreEvenAtEverySizeUpTo100(int founders) {
     for (int run = 0; run < 5; run++) {
       Worst worst = grow(founders, node -> "host" + node);

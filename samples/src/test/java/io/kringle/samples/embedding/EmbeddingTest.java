@@ -24,6 +24,7 @@ import org.slf4j.spi.SLF4JServiceProvider;
  * Checks what a dependency on {@code kringle-node} brings in: a node and the SLF4J API, but nothing
  * that only the command line, tests or benchmarks need.
  */
+@Tag("integration")
 final class EmbeddingTest {
   /** The libraries that this module adds for itself: a logging backend, and rate limits. */
   private static final String OWN = "(slf4j-simple|kringle-bucket4j|bucket4j_).*";

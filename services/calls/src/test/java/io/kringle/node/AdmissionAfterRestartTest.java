@@ -10,9 +10,11 @@ import io.kringle.node.spi.Mailbox;
 import io.kringle.testkit.Await;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A request that waited for room when the node's instance ended does not keep any. */
+@Tag("integration")
 class AdmissionAfterRestartTest {
   private static final CallOptions CALL = CallOptions.timeout("60s");
 

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sends a finished request for a lease to the next leader. It needs the stacks of the nodes. */
@@ -64,6 +65,7 @@ final class LateAcquireTest {
   }
 
   @Test
+  @Tag("integration")
   void aRequestThatItsWithdrawalHasOvertakenTakesNoLease() {
     send(2, new Withdraw(Optional.empty(), List.of(ID), true));
 

@@ -7,8 +7,8 @@ import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
- * Gives every property the seed {@code -Dproperties.seed}, which is 1 by default. jqwik would
- * take one from the clock, so that the same commit could pass today and fail tomorrow.
+ * Gives every property the seed {@code -Dproperties.seed}, which is 1 by default. jqwik would take
+ * one from the clock, so that the same commit could pass today and fail tomorrow.
  */
 public final class BuildSeed implements AroundPropertyHook {
   @Override

@@ -9,12 +9,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node moves only in a healthy ring whose members all understand moves. */
 final class MovePreconditionsTest {
 
   @Test
+  @Tag("integration")
   void aMemberThatIsStoppedNewOrOfAnotherVersionPreventsAMove() {
     try (var ring = SimulatedRing.builder().nodes(3).seed(1).start()) {
       ring.run(Duration.ofSeconds(30));

@@ -26,6 +26,7 @@ class EventCalendarTest {
   private static void nothing() {}
 
   @Property(tries = 30)
+  @net.jqwik.api.Tag("integration")
   void ordersEventsByTimeThenInsertionAndSkipsCancelled(@ForAll long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     EventCalendar queue = new EventCalendar();

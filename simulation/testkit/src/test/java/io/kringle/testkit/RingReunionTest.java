@@ -17,6 +17,7 @@ class RingReunionTest {
 
   @ParameterizedTest
   @CsvSource({"2,10,10,2", "8,1,3,10", "50,1,1,3"})
+  @Tag("integration")
   void halvesMergeWithinMinuteAfterLongPartition(
       int half, int fewSeeds, int manySeeds, int minutes) {
     for (long seed = 1; seed <= TestSize.of(fewSeeds, manySeeds); seed++) {
@@ -47,6 +48,7 @@ class RingReunionTest {
 
   @ParameterizedTest
   @CsvSource({"4,10", "16,3", "50,1"})
+  @Tag("integration")
   void aRingRestartsWithAllItsSeedsDead(int size, int seeds) {
     for (long seed = 1; seed <= seeds; seed++) {
       RingFixture ring = RingFixture.byReference(seed, size);

@@ -6,6 +6,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,6 +31,7 @@ class RingSuspensionTest {
     "3,3500,3000",
     "20,0,6000"
   })
+  @Tag("integration")
   void aSuspendedNodeIsInAllLeafSetsAgainWithinFiveSeconds(int size, int stands, int network) {
     for (long seed = 1; seed <= TestSize.of(3, 10); seed++) {
       RingFixture ring = RingFixture.byReference(seed, size);

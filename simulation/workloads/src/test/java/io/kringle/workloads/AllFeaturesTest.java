@@ -54,6 +54,7 @@ final class AllFeaturesTest {
 
   @ParameterizedTest
   @MethodSource("simulationsOfOneFeature")
+  @Tag("integration")
   void aBriefRunPasses(Workload workload) {
     assertThat(workload.run(SeedSearch.brief(1)).violation()).isEmpty();
   }

@@ -32,14 +32,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Libraries, internals and shared resources stay where they belong, and cycles stay small. */
-@Tag("long")
 final class ArchitectureTest {
   private static final List<String> FEATURES =
       List.of(

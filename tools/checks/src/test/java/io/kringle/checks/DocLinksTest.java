@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that every relative link in the documents points to an existing file and heading. */
-@Tag("long")
+@Tag("integration")
 final class DocLinksTest {
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
   private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```.*?```");

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that every class, method and test that a document names exists. */
-@Tag("long")
+@Tag("integration")
 final class InvariantDocsTest {
   /** Packages of the JDK whose classes a document may name. */
   private static final List<String> JDK_PACKAGES =

@@ -17,11 +17,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The layers, by package: each knows those below it that it is built on, and no other. */
-@Tag("long")
 final class LayersTest {
   /**
    * The layers from the bottom up, as in docs/internals/architecture.md, and those that each may
@@ -201,9 +199,9 @@ final class LayersTest {
 
   @Test
   void everyDeclaredLayerIsAnalyzed() {
-    for (String layer : LAYERS.keySet()) {
-      assertThat(KRINGLE.containPackage(packages(layer)[0].replace("..", ""))).as(layer).isTrue();
-    }
+    assertThat(LAYERS.keySet())
+        .filteredOn(layer -> !layer.equals("bench") || Boolean.getBoolean("kringle.bench"))
+        .allMatch(layer -> KRINGLE.containPackage(packages(layer)[0].replace("..", "")));
   }
 
   @Test

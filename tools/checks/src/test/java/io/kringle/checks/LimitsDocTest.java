@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The table of limits has the code's values, and explains each of its rules. */
-@Tag("long")
+@Tag("integration")
 final class LimitsDocTest {
   private static final Pattern CODE = Pattern.compile("`(\\w+)(?:\\.(\\w+))?`");
 

@@ -7,11 +7,9 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.kringle.replication.requests.OperationServer;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every kind of request that a node sends to itself takes the way that defers it. */
-@Tag("long")
 final class LocalRequestsTest {
 
   @Test

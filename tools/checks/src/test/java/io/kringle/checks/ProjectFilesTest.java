@@ -3,10 +3,13 @@ package io.kringle.checks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.testkit.Checkout;
+import io.kringle.workloads.Workloads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -14,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Lists that are kept by hand agree with what they list. */
 final class ProjectFilesTest {
   private static final Path ROOT = Checkout.root();
+  private static final String STAGE_IN_HELP = "(?m)^  ([a-z-]+)  +\\w";
 
   @Test
   void indexListsEveryDecisionRecordWithItsTitleAndStatus() throws IOException {
@@ -29,14 +33,42 @@ final class ProjectFilesTest {
     }
   }
 
+  /** The script takes the stages of each tier from its help. */
   @Test
-  void workflowAndHelpNameEveryStage() throws IOException {
-    List<String> stages = matches(".ci/run", "(?m)^stage_([\\w-]+)\\(\\)");
+  void everyStageIsInATier() throws IOException {
+    assertThat(matches(".ci/run", "(?m)^stage_([\\w-]+)\\(\\)"))
+        .contains("verify")
+        .isEqualTo(matches(".ci/run", STAGE_IN_HELP));
+  }
 
-    assertThat(stages).contains("verify");
-    assertThat(matches(".ci/run", "(?m)^  ([a-z-]+)  +[a-z]")).isEqualTo(stages);
-    assertThat(matches(".github/workflows/ci.yml", "stage: \\[(.*)]"))
-        .containsExactly(String.join(", ", stages));
+  @Test
+  void workflowRunsEveryNightlyStage() throws IOException {
+    String nightly = matches(".ci/run", "(?s)With \"nightly\"(.*?)\nEND").get(0);
+
+    assertThat(matches(".github/workflows/ci.yml", "(?m)^ {10}- ([a-z-]+)$"))
+        .contains("fault-test")
+        .isEqualTo(matchesIn(nightly, STAGE_IN_HELP));
+  }
+
+  @Test
+  void everySimulationRunsForEachChangeAndEachNight() throws IOException {
+    List<String> simulated = matches(".ci/run", " ([a-z]+):\\d+\\b");
+
+    assertThat(Workloads.ALL)
+        .allSatisfy(each -> assertThat(simulated).filteredOn(each.name()::equals).hasSize(2));
+  }
+
+  /** A misspelled tag would put a slow test into the first tier. */
+  @Test
+  void everyTagNamesATier() throws IOException {
+    Set<String> tags = new TreeSet<>();
+    for (Path file : Checkout.files()) {
+      if (file.toString().endsWith(".java")) {
+        tags.addAll(matchesIn(Files.readString(file), "(?m)^ *@[\\w.]*Tag\\(\"(.*)\"\\)"));
+      }
+    }
+
+    assertThat(tags).containsExactly("integration", "long");
   }
 
   /** The bundle is the exception: it is the artifact {@code kringle-node}. */
@@ -56,10 +88,10 @@ final class ProjectFilesTest {
   }
 
   private static List<String> matches(String file, String regex) throws IOException {
-    return Pattern.compile(regex)
-        .matcher(Files.readString(ROOT.resolve(file)))
-        .results()
-        .map(match -> match.group(1))
-        .toList();
+    return matchesIn(Files.readString(ROOT.resolve(file)), regex);
+  }
+
+  private static List<String> matchesIn(String text, String regex) {
+    return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1)).toList();
   }
 }

@@ -9,11 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The test classes of a module run concurrently in one JVM, so they must not share its state. */
-@Tag("long")
 final class TestIsolationTest {
   private static final Pattern GLOBAL_STATE =
       Pattern.compile(

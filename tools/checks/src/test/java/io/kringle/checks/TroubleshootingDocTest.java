@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the troubleshooting guide with the findings and errors that the code can report. */
-@Tag("long")
+@Tag("integration")
 final class TroubleshootingDocTest {
   private static final Pattern USE = Pattern.compile("\\bFinding\\.([A-Z_]{2,})\\b");
 

@@ -22,9 +22,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the repository on a real node. Each copy of a session stands for one request. */
+@Tag("integration")
 final class KringleSessionRepositoryTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Kringle NODE = Kringle.builder().set("store.timeout", "1m").startAndWait();

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The responses to a client are lost, and it retries with a token that permits nothing. */
@@ -54,6 +55,7 @@ class TokenReplacedDuringCallTest {
   }
 
   @Test
+  @Tag("integration")
   void noOperationClaimsThatItHadNoEffect() {
     Map<String, Kind> failures = new LinkedHashMap<>();
     int names = 0;

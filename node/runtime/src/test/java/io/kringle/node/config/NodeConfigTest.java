@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,6 +123,7 @@ class NodeConfigTest {
   }
 
   @Test
+  @Tag("integration")
   void rejectsUnresolvableAdvertisedHostAtStart() {
     assertThatThrownBy(
             () ->

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +109,7 @@ class DataDirectoryTest {
   }
 
   @Test
+  @Tag("integration")
   void refusesDirectoryLockedByAnotherProcess() throws IOException, InterruptedException {
     Path path = temporary.resolve("data");
     Process holder =

@@ -14,12 +14,14 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** Runs in a JVM of its own, since all nodes of a JVM share their log. */
 @Isolated("it reads the log")
+@Tag("integration")
 final class BlockedLogTest {
   @Test
   void aNodeServesStopsAndExitsWhileItsAppenderBlocks() throws IOException, InterruptedException {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /** The lines and levels that reach SLF4J. */
 @Isolated("it reads the log")
+@Tag("integration")
 final class LifecycleLogTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger(EventLine.LOGGER);
   private final List<String> lines = new CopyOnWriteArrayList<>();

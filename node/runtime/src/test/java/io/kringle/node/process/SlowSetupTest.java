@@ -9,12 +9,14 @@ import io.kringle.Kringle;
 import io.kringle.KringleFuture;
 import io.kringle.testkit.Await;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** A setup that keeps a node from joining its ring is explained in the log. */
 @Isolated("it reads the log")
+@Tag("integration")
 final class SlowSetupTest {
   @Test
   void aSetupThatOutlastsTheStartTimeoutLogsTheWayOut() {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
@@ -68,6 +69,7 @@ final class ReplayableCommitTest {
   }
 
   @Test
+  @Tag("integration")
   void overwritesStayInMemoryAndAreWrittenOnceWhenIdle() {
     for (int i = 0; i < 30_000; i++) {
       put(i % 10_000, 100);

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -270,6 +271,7 @@ final class RocksStorageTest extends StorageContract {
 
   @ParameterizedTest
   @EnumSource(Durability.class)
+  @Tag("integration")
   void afterAFailedWriteEveryCommitFailsAndTheFaultIsRemembered(Durability durability)
       throws Exception {
     Path directory = temporary.resolve("doomed");

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -47,6 +48,7 @@ class TlsContextTest {
 
   @ParameterizedTest
   @MethodSource("providers")
+  @Tag("integration")
   void bothSidesSeeTheWholeChainOfTheOtherAlsoWhenTheyReconnect(
       SslProvider dialling, SslProvider accepting) throws SSLPeerUnverifiedException {
     Credentials a = member("a");

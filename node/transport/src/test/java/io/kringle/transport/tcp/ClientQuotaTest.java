@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients have their own limits, and take neither connections nor queues from members. */
+@Tag("integration")
 class ClientQuotaTest {
   private static final int MIB = 1 << 20;
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A newcomer is let in once the node that it asks has reached it where it says that it is. */
+@Tag("integration")
 class DialBackTest {
   private final List<TestNode> nodes = new ArrayList<>();
   private EventLoopGroup loops;

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dflood.samples=2000} measures longer.
  */
+@Tag("integration")
 class FloodTest {
   private static final InstantSource CLOCK = InstantSource.system();
 

@@ -22,11 +22,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes of a public ring talk to any node with an id that has cost work, at its own address. */
+@Tag("integration")
 class PublicHandshakeTest {
   private static final ProofOfWork ASKED = new ProofOfWork(8);
 

@@ -37,11 +37,13 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Side connections reach only admitted nodes of the same ring, on the feature's event loop. */
+@Tag("integration")
 class SideConnectionsTest {
   private final EventLoopGroup loops = TcpTransport.eventLoops(2);
   private final EventLoopGroup featureLoop = TcpTransport.eventLoops(1);

@@ -35,9 +35,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client's connections of both kinds last only as long as its access token. */
+@Tag("integration")
 class TokenHandshakeTest {
   private final EventLoopGroup loops = TcpTransport.eventLoops(2);
   private final RingKey ringKey = RingKey.create("test", Instant.now());

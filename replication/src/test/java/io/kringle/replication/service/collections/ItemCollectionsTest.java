@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -248,6 +249,7 @@ final class ItemCollectionsTest {
 
   @ParameterizedTest(name = "at the leader: {0}")
   @ValueSource(booleans = {true, false})
+  @Tag("integration")
   void auditRepairsCorruptAndMissingItems(boolean isAtLeader) {
     grow(3);
     List<Item> items = List.of(item("a", "1"), item("b", "2"));

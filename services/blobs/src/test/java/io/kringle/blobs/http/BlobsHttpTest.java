@@ -13,11 +13,13 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The routes of blobs, on a real node. */
+@Tag("integration")
 final class BlobsHttpTest extends GatewayFixture {
   private static final String UNKNOWN = "0".repeat(64);
 

@@ -10,6 +10,7 @@ import io.kringle.spi.RestorePlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A name lies in the shard of its blob, so the leader of that shard sends requests to itself. */
@@ -18,6 +19,7 @@ class SharedShardTest extends BlobRing {
   private static final String CONTENT = "hello";
 
   @Test
+  @Tag("integration")
   void aRestoredNameFindsItsBlobAlsoUnderTheNextLeader() {
     start(3, 1);
     BlobId id = put(0, CONTENT, BlobOptions.DEFAULT.name(NAME));

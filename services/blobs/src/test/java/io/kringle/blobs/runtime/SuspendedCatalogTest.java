@@ -14,6 +14,7 @@ import io.kringle.ring.Id;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testkit.Simulation;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SuspendedCatalogTest extends BlobRing {
@@ -21,6 +22,7 @@ class SuspendedCatalogTest extends BlobRing {
       CatalogShards.ALL.collection(CatalogShards.of(MemoryEngine.manifest("a").id()));
 
   @Test
+  @Tag("integration")
   void aSuspendedCatalogIsNotTakenForAnEmptyOne() {
     Simulation simulation = new Simulation(1, message -> message);
     simulation.onContained(fault -> {});

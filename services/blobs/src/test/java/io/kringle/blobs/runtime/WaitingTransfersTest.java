@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The excess of a burst waits on its node, where it can still be stopped without an effect. */
@@ -28,6 +29,7 @@ class WaitingTransfersTest extends BlobRing {
   private static final int WINDOW = 64;
 
   @Test
+  @Tag("integration")
   void noCancelledCallBeginsAfterItHasWaited() throws ReflectiveOperationException {
     start(3, 1);
     put(0, "a", BlobOptions.DEFAULT.name("name"));
@@ -80,6 +82,7 @@ class WaitingTransfersTest extends BlobRing {
   }
 
   @Test
+  @Tag("integration")
   void aPutThatIsCancelledOrHasWaitedTooLongStoresNothing() {
     start(SimulatedRing.builder().nodes(3).seed(2).set("blobs.stall-timeout", "100ms"));
     List<KringleFuture<BlobInfo>> puts =

@@ -6,11 +6,13 @@ import io.kringle.Kringle;
 import io.kringle.KringleCache;
 import io.kringle.KringleFuture;
 import io.kringle.testing.SimulatedRing;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class LeaderMemoryOfCachesTest {
 
   @Test
+  @Tag("integration")
   void committedValuesNoLongerCountTowardsTheMemoryOfTheLeader() {
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder().seed(1).nodes(1).set("caches.budget", "5 MiB").start()) {

@@ -25,12 +25,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** Expected errors of services, between handlers and callers in Java and over HTTP. */
 @Isolated("it reads the log")
+@Tag("integration")
 final class ServiceErrorsTest extends GatewayFixture {
   private static final CallOptions MINUTE = CallOptions.timeout("1m");
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests are handled once, whichever nodes they come to. */
@@ -183,6 +184,7 @@ final class IdempotencyStoreTest {
 
   /** Forty requests, each brought to three nodes, while nodes die and others lead. */
   @Test
+  @Tag("integration")
   void noneIsHandledTwice() {
     for (int seed = 1; seed <= 50; seed++) {
       cluster = new Cluster(seed, 4);

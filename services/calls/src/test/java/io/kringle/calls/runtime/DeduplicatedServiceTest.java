@@ -18,9 +18,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Services that handle a request once. */
+@Tag("integration")
 class DeduplicatedServiceTest {
   private static final CallOptions CALL = CallOptions.timeout("10s");
   private static Kringle node;

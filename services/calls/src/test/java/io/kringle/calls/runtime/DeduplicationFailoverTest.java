@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,6 +52,7 @@ class DeduplicationFailoverTest {
   }
 
   @Test
+  @Tag("integration")
   void fortyDeduplicatedCallsAreEachHandledOnceDespiteCrashes() {
     try (SimulatedRing<KringleService<String, Integer>> ring =
         SimulatedRing.builder().nodes(5).seed(11).service(this::offer).start()) {

@@ -134,6 +134,7 @@ final class HostedServiceTest {
   }
 
   @Test
+  @Tag("integration")
   void rollingUpdateOfHostsAndServersFailsNoCallAndRepeatsNone() {
     UnaryOperator<KringleService<String, Integer>> once = plain -> plain.deduplicated(LIMIT);
     List<Integer> old = List.of(addHost(40, once), addHost(40, once));
@@ -282,6 +283,7 @@ final class HostedServiceTest {
   }
 
   @Test
+  @Tag("integration")
   void namesBeyondTheLimitDisplaceNoEarlierOne() {
     int client = addHost();
     ring.run(Duration.ofSeconds(1));

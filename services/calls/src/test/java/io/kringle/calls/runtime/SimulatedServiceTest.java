@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A service lives with its node, and what goes wrong in it is told with the seed. */
@@ -109,6 +110,7 @@ final class SimulatedServiceTest {
    * A counter in the memory of the node that owns its name: two sides of a cut have two of them.
    */
   @Test
+  @Tag("integration")
   void partitionExposesDuplicatesOfInMemoryCounter() {
     List<Integer> drawn = new ArrayList<>();
     try (SimulatedRing<KringleServices> ring =

@@ -23,9 +23,11 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Services whose requests and answers are objects. */
+@Tag("integration")
 final class TypedServiceTest {
   private static final CallOptions HOW = CallOptions.timeout(Duration.ofSeconds(20));
   private final List<Registration> handled = new ArrayList<>();

@@ -24,9 +24,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the routes of entities. */
+@Tag("integration")
 final class EntitiesHttpTest extends GatewayFixture {
   private static final EntityType<Add, Total> SUM = EntityType.of("sum", Add.class, Total.class);
   private static final int MAILBOX_SIZE = 1_024;

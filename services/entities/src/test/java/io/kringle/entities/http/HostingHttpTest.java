@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests programs that host durable entities over HTTP. */
+@Tag("integration")
 final class HostingHttpTest extends GatewayFixture {
   private static StreamWorker host(String type) {
     return new StreamWorker(node, "/v1/entity-types/" + type + "/commands");
@@ -92,7 +93,6 @@ final class HostingHttpTest extends GatewayFixture {
 
   /** Needs python3. */
   @Test
-  @Tag("integration")
   void documentedPythonProgramHostsACounter() throws IOException {
     Matcher code =
         Pattern.compile("(?s)```python\n(.*?)```")

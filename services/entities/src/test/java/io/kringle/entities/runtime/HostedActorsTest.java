@@ -19,9 +19,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests actors that live on clients, on real nodes. */
+@Tag("integration")
 final class HostedActorsTest {
   private static final EntityType<Integer, String> TYPE =
       EntityType.of("counter", Integer.class, String.class);

@@ -39,6 +39,7 @@ final class IdempotencyKeysTest extends AccountRing {
   }
 
   @Test
+  @Tag("integration")
   void largeRepliesAreRepeatedAfterTheirEntityHasMoved() {
     List<String> replies = new ArrayList<>();
     for (int key = 0; key < 100; key++) {

@@ -16,11 +16,13 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leases and pools over HTTP. */
+@Tag("integration")
 final class LeasesHttpTest extends GatewayFixture {
   private static HttpResponse<String> post(String path) {
     return send(at(path).POST(BodyPublishers.noBody()));

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One request lists many shards of an arc. */
@@ -77,6 +78,7 @@ final class LeaseListingTest {
   }
 
   @Test
+  @Tag("integration")
   void aListingAtTheStartOfATermFindsEveryLeaseWithoutBlocking() {
     List<String> names = IntStream.range(100, 200).mapToObj(n -> "lease-" + n).toList();
     names.forEach(this::acquire);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Lease;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leases count towards the memory of their leader. */
@@ -12,6 +13,7 @@ final class LeaseMemoryTest extends LeaseRing {
   private static final String USED = "leader_memory_used_bytes";
 
   @Test
+  @Tag("integration")
   void leasesTakeLeaderMemoryUntilTheyAreReleased() {
     start(1);
     List<Lease> leases =

@@ -7,9 +7,11 @@ import io.kringle.PeerMessage;
 import io.kringle.fixtures.GatewayFixture;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The routes of peers, on a real node. */
+@Tag("integration")
 final class PeersHttpTest extends GatewayFixture {
   @Test
   void aPeerIsRememberedListedAndForgotten() {

@@ -19,6 +19,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ChannelSimulationTest {
@@ -99,6 +100,7 @@ class ChannelSimulationTest {
   }
 
   @Test
+  @Tag("integration")
   void lossAndPartitionsLoseDuplicateAndReorderNothing() {
     for (long seed = 1; seed <= 25; seed++) {
       stream(seed, false);

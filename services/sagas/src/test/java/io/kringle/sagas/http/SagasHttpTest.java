@@ -10,9 +10,11 @@ import io.kringle.SagaState;
 import io.kringle.fixtures.GatewayFixture;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Starts, inspects and repairs sagas over HTTP. */
+@Tag("integration")
 final class SagasHttpTest extends GatewayFixture {
   private static HttpResponse<String> post(String path) {
     return send(at(path).POST(BodyPublishers.noBody()));

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Task queues over HTTP: clients that add tasks, ask about them, and run them. */
+@Tag("integration")
 final class TasksHttpTest extends GatewayFixture {
   private static HttpResponse<String> post(String path, byte[] body) {
     return send(at(path).POST(BodyPublishers.ofByteArray(body)));

@@ -9,6 +9,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EnqueueAllTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
+  @Tag("integration")
   void aBatchKeepsItsOrderWhenFailedTasksAreRetried(long seed) {
     QueueFixture fixture = new QueueFixture(seed, 4);
     fixture.cluster.collections.refusals = 0.5;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.QueueLimits;
 import io.kringle.TaskOptions;
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;
 import io.kringle.tasks.TaskPerformer.Run;
-import io.kringle.tasks.protocol.worker.QueueWorker;
-import io.kringle.common.settings.SettingsReader;
 import io.kringle.tasks.TasksConfig;
+import io.kringle.tasks.protocol.worker.QueueWorker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -165,6 +166,7 @@ final class SchedulesTest {
   }
 
   @Test
+  @Tag("integration")
   void cronOccurrencesFireOnceAndNeverEarly() {
     work();
     ScheduleStatus status = put(Schedule.cron("*/15 * * * *", "Europe/Berlin"));
@@ -436,6 +438,7 @@ final class SchedulesTest {
   }
 
   @Test
+  @Tag("integration")
   void aTaskBeginsAtItsTimeOfDay() {
     work();
     Instant time = Simulation.BEGIN.plus(HOUR);

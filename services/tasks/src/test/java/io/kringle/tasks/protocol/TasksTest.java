@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a queue does for its users while nothing goes wrong, or one thing does. */
@@ -166,6 +167,7 @@ final class TasksTest {
   }
 
   @Test
+  @Tag("integration")
   void tasksOfDeadNodeAreRerunAheadOfBacklog() {
     EnqueuedTask task = fixture.enqueue("a", TaskOptions.DEFAULT);
     fixture.work(1, 2, run -> Optional.empty());
@@ -230,6 +232,7 @@ final class TasksTest {
 
   /** One tenant does not hold up another, even with more tasks than the 4 096 in memory. */
   @Test
+  @Tag("integration")
   void tenantsTakeTurns() {
     List<Cluster.Answer<EnqueuedTask>> flood = new ArrayList<>();
     for (int i = 0; i < 5_000; i++) {

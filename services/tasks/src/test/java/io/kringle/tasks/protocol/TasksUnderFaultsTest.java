@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
  */
 final class TasksUnderFaultsTest {
   @Test
+  @Tag("integration")
   void anAcknowledgedTaskGetsOneOutcome() {
     Optional<Long> only = Optional.ofNullable(Long.getLong("seed"));
     long first = only.orElse(1L);

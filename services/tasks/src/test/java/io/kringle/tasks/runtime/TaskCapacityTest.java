@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tasks that need room, on nodes with one processor each. */
@@ -73,6 +74,7 @@ class TaskCapacityTest {
   }
 
   @Test
+  @Tag("integration")
   void twoQueuesTakeTurnsAndLoseNoAttempt() {
     add("a", 10, 3);
     add("b", 10, 3);

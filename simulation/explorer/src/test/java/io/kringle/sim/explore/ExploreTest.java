@@ -54,6 +54,7 @@ class ExploreTest {
   }
 
   @Test
+  @Tag("integration")
   void traceDependsOnlyOnSeedRegardlessOfParallelism() {
     assertThat(traceHash(3, 1)).isEqualTo(traceHash(3, 2)).isNotEqualTo(traceHash(4, 2));
   }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The simulator recovers an arc only where health asks for it. */
@@ -21,6 +22,7 @@ final class ArcRecoveriesTest {
   private final Fleet fleet = context.fleet();
 
   @Test
+  @Tag("integration")
   void arcsThatDependOnAnOldCopyAreRecovered() {
     fleet.limit(3, 3);
     new Traffic(context, List.of()).begin(SimulatedRing.builder(), Optional.empty());

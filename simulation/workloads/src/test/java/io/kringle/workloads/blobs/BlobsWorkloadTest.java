@@ -41,6 +41,7 @@ final class BlobsWorkloadTest {
   }
 
   @Test
+  @Tag("integration")
   void invariantsHoldUnderRandomFaults() {
     SeedRuns runs =
         SeedRuns.run(workload::run, DEFAULTS.with(BlobsWorkload.NODES, 10), 15, 1, result -> {});

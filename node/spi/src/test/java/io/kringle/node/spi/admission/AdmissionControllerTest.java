@@ -283,6 +283,7 @@ class AdmissionControllerTest {
 
   /** Of no resource more is used than there is, and whatever is begun or waits is begun once. */
   @Property(tries = 200)
+  @net.jqwik.api.Tag("integration")
   void usageNeverExceedsDeclaredCapacity(@ForAll long seed) {
     Random random = new Random(seed);
     AdmissionController any =

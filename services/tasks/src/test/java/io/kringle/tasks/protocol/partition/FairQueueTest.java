@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lines that are longer than the memory, and more than a new leader can look at. */
@@ -101,6 +102,7 @@ final class FairQueueTest {
   }
 
   @Test
+  @Tag("integration")
   void tenantsShareMemoryLimitAndNoTaskIsLost() {
     fill();
 

@@ -18,6 +18,7 @@ import java.util.StringJoiner;
 import java.util.TreeSet;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Compares cron schedules with a daemon that wakes every minute, in all time zones of the JDK. */
 final class CronModelTest {
@@ -54,6 +55,7 @@ final class CronModelTest {
 
   /** Each try visits zones around one of their changes of offset, if they have any. */
   @Property(tries = 3)
+  @Tag("integration")
   void schedulesAgreeWithTheModel(@ForAll long seed) {
     Random random = new Random(seed);
     List<String> names = new ArrayList<>(new TreeSet<>(ZoneId.getAvailableZoneIds()));
@@ -68,6 +70,7 @@ final class CronModelTest {
 
   /** Samoa skipped a day, Casey changes by three hours, Troll by two, and Lord Howe by a half. */
   @Property(tries = 25)
+  @Tag("integration")
   void unusualChangesAgreeWithTheModel(@ForAll long seed) {
     Random random = new Random(seed);
     Instant before = Instant.parse("2011-10-01T00:00:00Z");
