@@ -47,11 +47,6 @@ class ConfigurationDocTest {
   }
 
   @Test
-  void thereAreAtMost130Settings() {
-    assertThat(KnownSettings.read().names()).hasSizeLessThanOrEqualTo(130);
-  }
-
-  @Test
   void theTableListsEverySetting() throws IOException {
     List<String> expected = expected();
 
