@@ -36,6 +36,7 @@ STREAMS = {
     '/v1/queues/{queue}/work': [('/v1/queues/q/work?concurrency=4', 'POST', '/v1/queues/q/tasks')],
 }
 SERVICE = '/v1/services/{service}'
+ENTITY = '/v1/entity-types/{type}/commands'
 PUSH = '/v1/blobs/{blob}/push'
 WEBRTC = '/v1/webrtc/events'
 
@@ -86,18 +87,25 @@ def call_service(ring, proxy, text):
             ring.send('POST', f'/v1/services/s/{key}?timeout={2 * ring.slowdown:.0f}s', text, node=proxy, expect=(404,))
 
 
+def ask_entity(ring, proxy, text):
+    """Nobody responds, so the call times out. An entity handles one command at a time, so each text has its own."""
+    with contextlib.suppress(Unavailable):
+        ring.send('POST', f'/v1/entities/e/{text}?timeout={5 * ring.slowdown:.0f}s', text, node=proxy)
+
+
 def run(ring):
     ring.nodes[0].environment['KRINGLE_WEBRTC_ENABLED'] = 'true'
     ring.start()
     proxy = Proxy(ring)
     paths = ring.call('GET', '/v1/openapi.json', node=proxy).json()['paths']
     check_equal({path for path, operations in paths.items() if 'text/event-stream' in str(operations)},
-                {*STREAMS, SERVICE, PUSH, WEBRTC}, 'the routes with event streams')
+                {*STREAMS, SERVICE, ENTITY, PUSH, WEBRTC}, 'the routes with event streams')
 
     streams = [(Stream(ring, proxy, path), method, cause) for each in STREAMS.values() for path, method, cause in each]
     # The node itself ends this stream unless a browser answers the challenge.
     Stream(ring, proxy, WEBRTC).expect_data('challenge')
     service = Stream(ring, proxy, '/v1/services/s?concurrency=4')
+    entity = Stream(ring, proxy, '/v1/entity-types/e/commands?concurrency=4')
 
     def deliver(text):
         for stream, method, cause in streams:
@@ -105,6 +113,8 @@ def run(ring):
             stream.expect_data(text)
         call_service(ring, proxy, text)
         service.expect_data(text)
+        ask_entity(ring, proxy, text)
+        entity.expect_data(text)
 
     deliver('before')
     time.sleep(SILENCE)
