@@ -6,8 +6,8 @@
 
   <!--
     What reads sources alone, of all modules at once: Error Prone, NullAway and doc lint need half the time that way, as
-    they are loaded and warm up once. The stage "lint" of .ci/run names the files that have changed, and a source path for
-    the classes that these use.
+    they are loaded and warm up once. The stage "lint" of .ci/run names the files that have changed, and copies the classes
+    of all modules into this module's output, where the compiler finds what these files use.
   -->
   <parent>
     <groupId>io.kringle</groupId>
@@ -28,7 +28,6 @@
     <!-- Paths below the root, separated by commas. -->
     <lint.main>**/src/main/java/**/*.java</lint.main>
     <lint.tests>**/src/test/java/**/*.java</lint.tests>
-    <lint.sourcepath>${root.dir}</lint.sourcepath>
   </properties>
 
   <!-- What the sources import; what comes with these is not named. -->
@@ -208,8 +207,6 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <proc>none</proc>
-          <!-- Classes on the source path are only looked up. -->
-          <implicit>none</implicit>
           <annotationProcessorPaths>
             <path>
               <groupId>com.google.errorprone</groupId>
@@ -244,7 +241,6 @@
               </excludes>
               <compilerArgs>
                 <arg>-Xdoclint:all/protected,-missing</arg>
-                <arg>--source-path=${lint.sourcepath}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -270,7 +266,6 @@
                 <testExclude>tools/dist/target/**</testExclude>
               </testExcludes>
               <compilerArgs>
-                <arg>--source-path=${lint.sourcepath}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
