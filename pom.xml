@@ -828,7 +828,9 @@
           <excludedGroups>${test.tags.excluded}</excludedGroups>
           <!-- The console gets the failures and one total for each module; the rest is in target/surefire-reports. -->
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <printSummary>false</printSummary>
+          <statelessTestsetInfoReporter>
+            <disable>true</disable>
+          </statelessTestsetInfoReporter>
           <!-- The same on every machine, and the short ones of the top packages last, so that no thread is left with a long one. -->
           <runOrder>reversealphabetical</runOrder>
           <forkedProcessTimeoutInSeconds>2700</forkedProcessTimeoutInSeconds>
