@@ -22,6 +22,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class AllFeaturesTest {
   private static final int MAX_ROUNDS = 8;
 
+  @Test
+  void aBriefRunOfAllFeaturesPasses() {
+    assertThat(Run.light(Workloads.DRIVERS).run(SeedSearch.brief(1)).violation()).isEmpty();
+  }
+
   /** Faults may leave a driver no chance in one short run, so further seeds follow if need be. */
   @Test
   @Tag("long")

@@ -40,6 +40,7 @@ final class LifecycleWorkloadTest {
   }
 
   @Test
+  @Tag("integration")
   void aRollingUpdateLosesNoDataOfAnyFeature() {
     RunResult result = workload.run(only(Procedure.UPDATE_WITH_EXTRA_NODE));
 

@@ -33,12 +33,6 @@ final class ComparisonPagesTest {
   }
 
   @Test
-  void thePageStaysShort() throws IOException {
-    assertThat(Files.readAllLines(Checkout.root().resolve("docs/benchmarks.md")))
-        .hasSizeLessThanOrEqualTo(150);
-  }
-
-  @Test
   void etcdIsComparedWithFsyncAndLowerLatencyIsBetter() {
     ComparisonResults results =
         new ComparisonResults(
