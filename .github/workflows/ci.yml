@@ -61,6 +61,7 @@ jobs:
           - long-commands
           - long-processes
           - jdk-tls
+          - other-locale
           - newer-jdk
           - spring-boot
           - browser

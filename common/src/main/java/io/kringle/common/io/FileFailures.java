@@ -1,5 +1,10 @@
 package io.kringle.common.io;
 
+import java.io.File;
+import java.io.FileNotFoundException;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -7,12 +12,16 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.util.Optional;
 
 /**
  * Explains why a file cannot be used. The JDK reports the most common causes only by the class of
  * an exception, whose message is then just the name of the file.
  */
 public final class FileFailures {
+  /** On Linux, each write to this device fails with ENOSPC. */
+  private static final File ALWAYS_FULL = new File("/dev/full");
+
   private FileFailures() {}
 
   /** Returns one line for an operator, without the name of an exception. */
@@ -27,6 +36,31 @@ public final class FileFailures {
       return explain(cause);
     }
     return message == null ? "unknown error" : message.lines().findFirst().orElse("");
+  }
+
+  /**
+   * Returns whether the message of an exception reports a full disk or quota. Java exposes these
+   * errors only as text, which Linux translates into the language of the process. A full quota is
+   * recognized only in English.
+   */
+  public static boolean reportsFullDisk(String message) {
+    return message.contains("No space left")
+        || message.contains("quota exceeded")
+        || translatedFullDisk().filter(message::contains).isPresent();
+  }
+
+  private static Optional<String> translatedFullDisk() {
+    if (!ALWAYS_FULL.exists()) {
+      return Optional.empty();
+    }
+    try (OutputStream full = new FileOutputStream(ALWAYS_FULL)) {
+      full.write(0);
+      return Optional.empty();
+    } catch (FileNotFoundException cannotOpen) {
+      return Optional.empty();
+    } catch (IOException noSpace) {
+      return Optional.ofNullable(noSpace.getMessage());
+    }
   }
 
   private static String explainRefusal(FileSystemException failure) {

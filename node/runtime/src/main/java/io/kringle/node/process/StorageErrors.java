@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.common.io.FileFailures;
 import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.StorageFailedException;
 import java.io.IOException;
@@ -21,11 +22,9 @@ final class StorageErrors {
     return messages(thrown, StorageFailedException.class).findFirst().or(() -> fullDisk(thrown));
   }
 
-  /** Describes the error, if a full disk caused the failure. Java has no type for that. */
+  /** Describes the error, if a full disk caused the failure. */
   static Optional<String> fullDisk(Throwable thrown) {
-    return messages(thrown, IOException.class)
-        .filter(text -> text.contains("No space left") || text.contains("Disk quota exceeded"))
-        .findFirst();
+    return messages(thrown, IOException.class).filter(FileFailures::reportsFullDisk).findFirst();
   }
 
   private static Stream<String> messages(Throwable thrown, Class<? extends IOException> type) {

@@ -140,8 +140,17 @@ final class RocksTables implements AutoCloseable {
 
   /** Whether a file is corrupt or missing, rather than locked or on a failing disk. */
   static boolean isDamage(RocksDBException e) {
-    boolean isCorrupt = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
-    return isCorrupt || String.valueOf(e.getMessage()).contains("No such file or directory");
+    Status status = e.getStatus();
+    return status != null && (status.getCode() == Status.Code.Corruption || isMissingFile(status));
+  }
+
+  /**
+   * The message cannot tell, because the system translates it. The Java binding has no name for the
+   * subcode PathNotFound, and the other nameless ones need a space limit or a remote file system.
+   */
+  private static boolean isMissingFile(Status status) {
+    return status.getCode() == Status.Code.IOError
+        && status.getSubCode() == Status.SubCode.Undefined;
   }
 
   /** Creates an exception that names the corrupt file and offset, if they can be found. */

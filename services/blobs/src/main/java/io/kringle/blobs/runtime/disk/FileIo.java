@@ -175,9 +175,8 @@ final class FileIo {
     if (cause instanceof ClosedByInterruptException) {
       return interrupted();
     }
-    // Java exposes ENOSPC and EDQUOT only as text.
     String reason = FileFailures.explain(cause);
-    boolean full = reason.contains("No space left") || reason.contains("quota exceeded");
+    boolean full = FileFailures.reportsFullDisk(reason);
     return new KringleException(
         full ? Kind.NO_SPACE : Kind.UNAVAILABLE, action + " " + file + ": " + reason, cause);
   }
