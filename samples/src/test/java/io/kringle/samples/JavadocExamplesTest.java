@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the examples in the Javadoc of the API, and requires one at each entry point. */
-@Tag("long")
+@Tag("integration")
 class JavadocExamplesTest {
   private static final Path API =
       Path.of("").toAbsolutePath().getParent().resolve("api/src/main/java/io/kringle");
