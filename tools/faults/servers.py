@@ -94,16 +94,16 @@ class Servers(Ring):
         check(result.returncode in expect, f'kringle {arguments[0]} exited with {result.returncode}: {result.stdout}')
         return result.stdout
 
-    def health(self, node=None):
+    def health(self, node=None, token=None):
         """Returns the verdict that 'kringle status' prints."""
-        return self.send('GET', '/v1/ring/nodes', node=node).json()['health']
+        return self.send('GET', '/v1/ring/nodes', node=node, token=token).json()['health']
 
     def is_ok(self):
         return self.health()['status'] == 'ok'
 
-    def findings(self, code, node=None):
+    def findings(self, code, node=None, token=None):
         """Returns the lines of the status that have a code, as seen from a node."""
-        health = self.health(node)
+        health = self.health(node, token)
         return [line for kind in ('problems', 'risks', 'actions', 'warnings') for line in health[kind]
                 if f'[{code}]' in line]
 

@@ -60,7 +60,9 @@ def run(ring):
     with Load(ring) as load:
         load.await_progress()
         await_true(have_failed, 'a and b to fail /livez')
-        lines = ring.within(10, lambda: ring.findings('storage-failed', c), 'the status names the failure')
+        # A stored token cannot be verified once its arc has lost its majority.
+        own = (c.data / 'admin-token').read_text().strip()
+        lines = ring.within(10, lambda: ring.findings('storage-failed', c, own), 'the status names the failure')
         check(all('No space left on device' in line for line in lines), f'the error is not named: {lines}')
         free(a)
         free(b)
