@@ -101,6 +101,8 @@ final class AssignedIdTest {
     assertThat(restarted.id()).isEqualTo(before.id());
 
     restarted.leave().await();
+    // The stop does not wait until the other node has heard of it.
+    Await.await().until(() -> first.members().list().await().members().size() == 1);
     Files.delete(data.resolve("left.txt"));
     started(builder().replicas(1).seeds(first.endpoint()).start());
     Id again = Id.ofHex(started(second.start()).id());
