@@ -1,5 +1,6 @@
 package io.kringle.replication;
 
+import java.util.function.Supplier;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.ring.Arc;
@@ -52,6 +53,28 @@ public interface ArcStorage extends StorageReader {
   default void commitAhead(Batch batch, Consumer<Result<Void>> durable) {
     commit(batch, durable);
   }
+
+  /**
+   * Returns whether writes that were reported as durable may be missing: {@link
+   * Integrity#TRUNCATED} after a power failure that may have taken unsynced writes, and {@link
+   * Integrity#DAMAGED} if the storage was opened as of a point before corrupt data. The result
+   * survives restarts until {@link #integrityRecorded} is called.
+   */
+  default Integrity integrity() {
+    return Integrity.INTACT;
+  }
+
+  /** Resets {@link #integrity}, after the caller has stored its consequences in a synced batch. */
+  default void integrityRecorded() {}
+
+  /**
+   * Sets metadata that describes the {@linkplain #commitReplayable replayable} changes. Whenever
+   * the engine starts to write such changes, it first stores the supplier's result under this key.
+   * So no crash leaves one of them without metadata that is at least as recent.
+   *
+   * @param meta called on the node's thread, possibly within a commit; must not use the storage
+   */
+  default void writeBeforeReplayable(long key, Supplier<Bytes> meta) {}
 
   /** Returns the metadata of all arcs. */
   List<Meta> metas();
@@ -148,6 +171,12 @@ public interface ArcStorage extends StorageReader {
 
   /** An atomic batch of changes. */
   interface Batch {
+    /**
+     * Makes this batch and all earlier ones survive a power failure before they count as durable,
+     * even if the engine otherwise does not wait for the disk. {@link #commit} implies this.
+     */
+    void requireSync();
+
     /** Sets an arc's metadata. */
     void putMeta(long arc, Bytes meta);
 

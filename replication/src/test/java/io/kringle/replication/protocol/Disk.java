@@ -190,6 +190,10 @@ public final class Disk {
       changes.forEach(change -> change.accept(tables));
     }
 
+    /** Every batch of this disk is synced. */
+    @Override
+    public void requireSync() {}
+
     @Override
     public void putMeta(long arc, Bytes meta) {
       changes.add(tables -> tables.metas.put(arc, meta));

@@ -74,6 +74,11 @@ public final class ForgetfulMerge implements WorldFilter {
     }
 
     @Override
+    public void requireSync() {
+      batch.requireSync();
+    }
+
+    @Override
     public void putMeta(long arc, Bytes encoded) {
       Message meta = codec.decode(encoded.array());
       isMerge |= meta instanceof RemovedReplica removed && removed.merge().isPresent();

@@ -21,6 +21,7 @@ public final class ChangeBatch implements Batch {
   private final List<Change> changes = new ArrayList<>(2);
   private boolean taken;
   private boolean hasRows;
+  private boolean requiresSync;
   private boolean isReplayable = true;
 
   /** Returns whether the batch only puts and removes single records and keys. */
@@ -33,6 +34,15 @@ public final class ChangeBatch implements Batch {
     if (hasRows) {
       throw new IllegalArgumentException("commitAhead cannot change records or keys; use commit");
     }
+  }
+
+  @Override
+  public void requireSync() {
+    requiresSync = true;
+  }
+
+  public boolean requiresSync() {
+    return requiresSync;
   }
 
   public List<Change> take() {
