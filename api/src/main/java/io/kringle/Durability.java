@@ -6,11 +6,15 @@ public enum Durability {
   MEMORY,
 
   /**
-   * Acknowledges a write once the operating system has it. The write survives {@code kill -9}, but
-   * not a power failure.
+   * Acknowledges a write once the operating system has it, and syncs it in the background. The
+   * write survives {@code kill -9}, and a power failure of a minority of its replicas. If a
+   * majority loses power, the writes of about the last second may be lost.
    */
   OS,
 
-  /** Acknowledges a write once it is synced to disk. The write survives a power failure. */
+  /**
+   * Acknowledges a write once it is synced to disk. The write survives a power failure of all
+   * nodes. This is the default, and takes effect on a node with a data directory.
+   */
   FSYNC
 }

@@ -137,7 +137,7 @@ public interface KringleBuilder {
     return set("replicas", count);
   }
 
-  /** Sets the point at which a replica acknowledges a write. */
+  /** Sets when a replica acknowledges a write. The default is {@link Durability#FSYNC}. */
   default KringleBuilder durability(Durability durability) {
     return set("durability", durability.name().toLowerCase(Locale.ROOT));
   }

@@ -35,7 +35,7 @@ class NodeConfigTest {
     assertThat(config.listen()).isEqualTo(new Endpoint("127.0.0.1", 7400));
     assertThat(config.http()).contains(new Endpoint("127.0.0.1", 7070));
     assertThat(config.data()).isEmpty();
-    assertThat(config.durability()).isEqualTo(Durability.OS);
+    assertThat(config.durability()).isEqualTo(Durability.FSYNC);
     assertThat(config.requestLimits().maxValueBytes()).isEqualTo(900 * 1024);
   }
 
