@@ -1,6 +1,7 @@
 package io.kringle.storage;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Integrity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,11 +45,14 @@ public interface StorageProvider {
   /**
    * Opens a damaged storage as of the last state before the damage, and discards all later changes.
    *
+   * @param verdict the result of {@link ArcStorage#integrity}, which must be durable before
+   *     anything is discarded
    * @throws DamagedStorageException if there is no such state, which is the default; the node then
    *     starts as a new member
    * @throws IOException as {@link #open}
    */
-  default ArcStorage openBeforeDamage(Path directory, StorageOptions options) throws IOException {
+  default ArcStorage openBeforeDamage(Path directory, StorageOptions options, Integrity verdict)
+      throws IOException {
     throw new DamagedStorageException(
         "storage engine " + name() + " cannot roll back the damaged storage in " + directory);
   }
@@ -60,7 +64,7 @@ public interface StorageProvider {
 
   /**
    * Returns the readable arc metadata of a damaged storage, without changing it; empty if nothing
-   * can be read. The node learns from it whether other nodes have its records. It may be stale.
+   * can be read. The node learns from it whether it is the only voter of an arc. It may be stale.
    */
   default Optional<List<ArcStorage.Meta>> remainingMetas(Path directory) {
     return Optional.empty();

@@ -7,6 +7,7 @@ import io.kringle.common.io.Logs;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.protocol.NoStorage;
 import io.kringle.replication.protocol.Redundancy;
 import io.kringle.ring.membership.RememberedPeers;
@@ -111,7 +112,7 @@ public record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers 
       directory.copyAside(files);
     }
     try {
-      ArcStorage before = engine.openBeforeDamage(place, options);
+      ArcStorage before = engine.openBeforeDamage(place, options, Integrity.DAMAGED);
       LOG.error(
           "{}: continuing without the records that were written after the damage",
           damage.getMessage());

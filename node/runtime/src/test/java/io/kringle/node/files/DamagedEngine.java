@@ -1,6 +1,7 @@
 package io.kringle.node.files;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.protocol.NoStorage;
 import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.StorageOptions;
@@ -13,6 +14,7 @@ import java.util.Optional;
 
 /**
  * An engine whose records are damaged. A directory with the file {@code hopeless} has no repair.
+ * The file {@code verdict} shows the integrity that the node has asked for.
  */
 public final class DamagedEngine implements StorageProvider {
   @Override
@@ -36,7 +38,9 @@ public final class DamagedEngine implements StorageProvider {
   }
 
   @Override
-  public ArcStorage openBeforeDamage(Path directory, StorageOptions options) throws IOException {
+  public ArcStorage openBeforeDamage(Path directory, StorageOptions options, Integrity verdict)
+      throws IOException {
+    Files.writeString(directory.resolve("verdict"), verdict.name());
     if (Files.exists(directory.resolve("hopeless"))) {
       throw new DamagedStorageException("bad table");
     }

@@ -1,21 +1,24 @@
 package io.kringle.storage.rocks;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * Determines whether a write-ahead log is corrupt, or was only truncated by a crash. In a damaged
- * log, later records can still be read behind an unreadable one. RocksDB itself skips the rest of a
- * block (32 KiB) at the first record with a wrong checksum.
+ * Determines whether a write-ahead log is corrupt, or was only torn by a crash. RocksDB cannot
+ * tell: it takes a wrong length in the last block for the end of the log, and silently skips a
+ * block's rest at a header of zeros.
  *
  * <p>The format is that of RocksDB's {@code db/log_format.h}: blocks of records, each with a masked
  * CRC-32C of its type and content, a length of two bytes and a type of one, and no record across
@@ -23,6 +26,7 @@ import java.util.zip.CRC32C;
  */
 final class LogScan {
   private static final int BLOCK = 32 * 1024;
+  private static final int SECTOR = 512;
   private static final int HEADER = 7;
   private static final int LENGTH_AT = 4;
   private static final int TYPE_AT = 6;
@@ -35,31 +39,70 @@ final class LogScan {
   private static final Pattern SHORT_LOG =
       Pattern.compile("Mismatched size of the WAL of log number (\\d+)");
 
-  private final ByteBuffer log;
+  private final FileChannel log;
+  private final long size;
   private final CRC32C checksum = new CRC32C();
 
-  private LogScan(byte[] log) {
-    this.log = ByteBuffer.wrap(log).order(ByteOrder.LITTLE_ENDIAN);
+  /** The block that was read last. A log may be larger than the heap. */
+  private final ByteBuffer block = ByteBuffer.allocate(BLOCK).order(ByteOrder.LITTLE_ENDIAN);
+
+  private LogScan(FileChannel log) throws IOException {
+    this.log = log;
+    this.size = log.size();
   }
 
-  /** The result of a scan: whether the last log ends mid-record, and where a log is corrupt. */
-  record ScanResult(boolean isTorn, Optional<String> damage) {}
+  /** The ways in which a record can be unreadable. */
+  enum Kind {
+    /** The file ends within the record, so no sync has covered it. */
+    SHORT,
+    /** The file has grown, but its sectors were never written, from this record to the end. */
+    BLANK,
+    /**
+     * A sector of the record is blank although later ones are not, or the record is the last one. A
+     * power failure does that to unsynced records, but a faulty disk may do it to synced ones.
+     */
+    TORN,
+    /** The record has changed, and readable ones follow. */
+    CORRUPT
+  }
 
-  /** Scans all write-ahead logs of a directory. */
-  static ScanResult scanDirectory(Path directory) throws IOException {
+  /** The first unreadable record of a log. */
+  record Flaw(Path log, long offset, Kind kind) {
+    String describe() {
+      return "%s is corrupt at byte %d".formatted(log.getFileName(), offset);
+    }
+  }
+
+  /** Scans the newest write-ahead log of a directory. */
+  static Optional<Flaw> scanLast(Path directory) throws IOException {
     List<Path> logs = logs(directory);
-    boolean isTorn = false;
-    for (Path each : logs) {
-      LogScan scan = new LogScan(Files.readAllBytes(each));
-      int bad = scan.firstBad();
-      boolean isLast = each.equals(logs.get(logs.size() - 1));
-      isTorn = bad < scan.log.limit();
-      if (isTorn && (!isLast || scan.hasRecordAfter(bad))) {
-        String position = "%s is corrupt at byte %d".formatted(each.getFileName(), bad);
-        return new ScanResult(false, Optional.of(position));
+    return logs.isEmpty() ? Optional.empty() : scan(logs.get(logs.size() - 1));
+  }
+
+  /** Returns the first flaw in the write-ahead logs of a directory, except for a torn tail. */
+  static Optional<Flaw> findDamage(Path directory) throws IOException {
+    List<Path> logs = logs(directory);
+    for (Path earlier : logs.subList(0, Math.max(0, logs.size() - 1))) {
+      Optional<Flaw> flaw = scan(earlier);
+      if (flaw.isPresent()) {
+        return flaw;
       }
     }
-    return new ScanResult(isTorn, Optional.empty());
+    return scanLast(directory).filter(flaw -> flaw.kind() == Kind.CORRUPT);
+  }
+
+  private static Optional<Flaw> scan(Path file) throws IOException {
+    try (FileChannel log = FileChannel.open(file)) {
+      LogScan scan = new LogScan(log);
+      for (long start = 0; start < scan.size; start += BLOCK) {
+        scan.read(start);
+        int bad = scan.firstBad();
+        if (bad < scan.block.limit()) {
+          return Optional.of(new Flaw(file, start + bad, scan.classify(start, bad)));
+        }
+      }
+      return Optional.empty();
+    }
   }
 
   /**
@@ -102,60 +145,80 @@ final class LogScan {
     }
   }
 
-  /** Returns the offset of the first invalid record, or the end of the log. */
+  private void read(long start) throws IOException {
+    block.clear().limit((int) Math.min(BLOCK, size - start));
+    while (block.hasRemaining()) {
+      if (log.read(block, start + block.position()) < 0) {
+        throw new EOFException("a write-ahead log has shrunk while it was read");
+      }
+    }
+  }
+
+  /** Returns the offset of the block's first invalid record, or the end of the block. */
   private int firstBad() {
     int at = 0;
-    while (at < log.limit()) {
-      int leftInBlock = BLOCK - at % BLOCK;
-      if (leftInBlock < HEADER) {
-        at += leftInBlock;
-      } else if (isRecord(at)) {
-        at += HEADER + length(at);
-      } else {
-        return isZero(at) ? log.limit() : at;
-      }
+    while (isRecord(at)) {
+      at += HEADER + length(at);
     }
-    return log.limit();
+    return BLOCK - at < HEADER ? block.limit() : at;
   }
 
-  /** Whether the rest of the log is preallocated space that was never written. */
-  private boolean isZero(int from) {
-    for (int at = from; at < log.limit(); at++) {
-      if (log.get(at) != 0) {
-        return false;
-      }
+  /** Looks for records at every later offset of the same block, and at the start of later ones. */
+  private Kind classify(long start, int bad) throws IOException {
+    int limit = block.limit();
+    int end = bad + HEADER + (bad + HEADER <= limit ? length(bad) : 0);
+    boolean isShort = end > limit && limit < BLOCK;
+    int blank = firstBlankSector(bad, Math.min(end, limit));
+    boolean hasBlankSector = blank < Math.min(end, limit);
+    boolean isRestBlank = hasBlankSector && isZero(blank, limit);
+    boolean hasLaterRecord = IntStream.range(bad + 1, limit).anyMatch(this::isRecord);
+    for (long next = start + BLOCK; next < size && !hasLaterRecord; next += BLOCK) {
+      read(next);
+      hasLaterRecord = isRecord(0);
+      isRestBlank &= isZero(0, block.limit());
     }
-    return true;
+    if (hasLaterRecord) {
+      return hasBlankSector ? Kind.TORN : Kind.CORRUPT;
+    }
+    if (isShort) {
+      return Kind.SHORT;
+    }
+    return isRestBlank ? Kind.BLANK : Kind.TORN;
   }
 
-  /** Tries every offset in the same block, but only the start of each later block. */
-  private boolean hasRecordAfter(int bad) {
-    int nextBlock = bad - bad % BLOCK + BLOCK;
-    for (int at = bad + 1; at < Math.min(nextBlock, log.limit()); at++) {
-      if (isRecord(at)) {
-        return true;
+  /**
+   * Returns the first offset from which a sector holds only zeros, or at least {@code to}. A disk
+   * writes whole sectors in any order (compare {@code isTornEntry} in etcd). The first sector may
+   * have been written before it was full.
+   */
+  private int firstBlankSector(int from, int to) {
+    int at = from;
+    while (at < to) {
+      int next = at - at % SECTOR + SECTOR;
+      if (isZero(at, Math.min(next, block.limit()))) {
+        break;
       }
+      at = next;
     }
-    for (int at = nextBlock; at < log.limit(); at += BLOCK) {
-      if (isRecord(at)) {
-        return true;
-      }
-    }
-    return false;
+    return at;
+  }
+
+  private boolean isZero(int from, int to) {
+    return IntStream.range(from, to).allMatch(at -> block.get(at) == 0);
   }
 
   private int length(int at) {
-    return Short.toUnsignedInt(log.getShort(at + LENGTH_AT));
+    return Short.toUnsignedInt(block.getShort(at + LENGTH_AT));
   }
 
   private boolean isRecord(int at) {
-    int available = Math.min(log.limit() - at, BLOCK - at % BLOCK) - HEADER;
-    if (available < 0 || length(at) > available || log.get(at + TYPE_AT) == 0) {
+    int available = block.limit() - at - HEADER;
+    if (available < 0 || length(at) > available || block.get(at + TYPE_AT) == 0) {
       return false;
     }
     checksum.reset();
-    checksum.update(log.array(), at + TYPE_AT, 1 + length(at));
+    checksum.update(block.array(), at + TYPE_AT, 1 + length(at));
     int plain = (int) checksum.getValue();
-    return log.getInt(at) == Integer.rotateLeft(plain, MASK_ROTATION) + MASK_DELTA;
+    return block.getInt(at) == Integer.rotateLeft(plain, MASK_ROTATION) + MASK_DELTA;
   }
 }

@@ -5,6 +5,7 @@ import io.kringle.common.Result;
 import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.StorageFailedException;
 import io.kringle.storage.table.Done;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,7 +18,7 @@ final class RocksFault {
 
   /** A call that changes the database. */
   interface Write {
-    void run() throws RocksDBException;
+    void run() throws RocksDBException, IOException;
   }
 
   RocksFault(Path directory) {
@@ -44,7 +45,7 @@ final class RocksFault {
       if (message.isEmpty()) {
         write.run();
       }
-    } catch (RocksDBException e) {
+    } catch (RocksDBException | IOException e) {
       remember(e);
     }
     return result();
@@ -60,9 +61,14 @@ final class RocksFault {
             : new StorageFailedException(what, e));
   }
 
+  /** Whether RocksDB has refused a call because an earlier write failed. */
+  static boolean isConsequence(String error) {
+    return error.contains("previous error");
+  }
+
   /** Records the first failure only, unless a sync has overtaken the write that knows the cause. */
-  private synchronized void remember(RocksDBException e) {
-    if (message.filter(first -> !first.contains("previous error")).isEmpty()) {
+  private synchronized void remember(Exception e) {
+    if (message.filter(first -> !isConsequence(first)).isEmpty()) {
       message = Optional.of("storage: " + directory + ": " + e.getMessage());
     }
   }

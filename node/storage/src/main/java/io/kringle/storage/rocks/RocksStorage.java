@@ -4,6 +4,8 @@ import io.kringle.Durability;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.common.io.DaemonThreads;
+import io.kringle.common.io.SyncedFiles;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.Reads;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.WritePressure;
@@ -29,15 +31,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 import org.rocksdb.WALRecoveryMode;
@@ -49,10 +48,10 @@ import org.rocksdb.WALRecoveryMode;
  * every later commit fails with {@code UNAVAILABLE} and the same message, until the storage is
  * reopened. A failed read throws {@link UncheckedIOException}.
  *
- * <p>Not thread-safe, except for {@link #syncs()} and {@link #slowCommits}. With {@link
- * Durability#FSYNC}, a dedicated thread waits for the disk. A commit never waits for a flush or a
- * compaction, so callers must heed {@link #pressure}. That method also starts the {@link WriteBack}
- * of replayable changes, which wait in the {@link RowCache}.
+ * <p>Not thread-safe, except for {@link #syncs()} and {@link #slowCommits}. The threads of {@link
+ * LogSyncs} wait for the disk. A commit never waits for a flush or a compaction, so callers must
+ * heed {@link #pressure}. That method also starts the {@link WriteBack} of replayable changes,
+ * which wait in the {@link RowCache}.
  */
 public final class RocksStorage extends TableStorage implements SyncMetrics, ReadMetrics {
   /** The free space is measured again after this many bytes were written, or this much time. */
@@ -81,13 +80,11 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   private final WriteThrottle throttle;
   private final long reserveBytes;
   private final Executor step;
-  private final Optional<ExecutorService> syncThread;
-  private final Optional<GroupSync> syncs;
-  private final AtomicLong syncCount = new AtomicLong();
+  private final IntegrityMarker marker;
+  private final LogSyncs syncs;
   private final WriteLatency writeLatency = new WriteLatency();
-  private final WriteLatency syncLatency = new WriteLatency();
 
-  private volatile LongConsumer syncListener = nanos -> {};
+  private Optional<Supplier<Change>> replayableMeta = Optional.empty();
   private boolean closed;
   private long durableSequence;
   private long freeBytes;
@@ -98,9 +95,11 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   private WriteThrottle.Backlog backlog = WriteThrottle.Backlog.NONE;
   private long backlogAt = System.nanoTime() - BACKLOG_NANOS;
 
-  private RocksStorage(Path directory, RocksTables tables, StorageOptions options) {
+  private RocksStorage(
+      Path directory, RocksTables tables, IntegrityMarker marker, StorageOptions options) {
     this.directory = directory;
     this.tables = tables;
+    this.marker = marker;
     this.reserveBytes = options.reserveBytes();
     long criticalBytes = reserveBytes / CRITICAL_DIVISOR;
     this.reclaimer =
@@ -114,52 +113,96 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     this.writeBack =
         new WriteBack(
             rows,
+            this::writeReplayableMeta,
             changes -> fault.unlessFaulty(() -> tables.writeSorted(changes)),
             reclaimer::written,
             step);
     this.reads = new RocksReads(tables, rows, step, fault::unreadable);
     this.durableSequence = tables.sequence();
-    this.syncThread =
-        options.durability() == Durability.FSYNC
-            ? Optional.of(Executors.newSingleThreadExecutor(DaemonThreads.named("kringle-sync")))
-            : Optional.empty();
-    this.syncs = syncThread.map(thread -> new GroupSync(thread, step, this::sync));
+    this.syncs = new LogSyncs(options.durability(), tables, fault, marker, step);
   }
 
   /**
-   * Opens the storage in a directory that it owns, and creates both if necessary.
+   * Opens the storage in a directory that it owns, and creates both if necessary. The torn tail of
+   * the last write-ahead log is dropped, and does not count as damage.
    *
-   * @throws DamagedStorageException if written data cannot be read; nothing is changed then. An
-   *     incomplete last batch is dropped, and does not count as damage.
+   * @throws DamagedStorageException if written data cannot be read; nothing else is changed then
    * @throws IOException if the directory is in use, or cannot be read or written
    */
   public static RocksStorage open(Path directory, StorageOptions options) throws IOException {
+    IntegrityMarker marker = prepare(directory);
+    Optional<LogScan.Flaw> flaw = LogScan.scanLast(directory);
+    if (flaw.isPresent()) {
+      dropTornTail(directory, flaw.get(), marker);
+    }
     try {
-      // Only this recovery mode tolerates a truncated tail and nothing else.
-      RocksTables tables =
-          RocksTables.open(directory, options, WALRecoveryMode.TolerateCorruptedTailRecords);
-      return new RocksStorage(directory, tables, options);
+      // Only this recovery mode tolerates a short tail and nothing else.
+      return open(directory, options, marker, WALRecoveryMode.TolerateCorruptedTailRecords);
     } catch (DamagedStorageException garbled) {
       if (LogScan.dropEmptySuccessors(directory, String.valueOf(garbled.getMessage()))) {
         return open(directory, options);
       }
-      if (LogScan.scanDirectory(directory).isTorn()) {
-        return openBeforeDamage(directory, options);
-      }
       throw garbled;
+    }
+  }
+
+  private static void dropTornTail(Path directory, LogScan.Flaw flaw, IntegrityMarker marker)
+      throws IOException {
+    if (flaw.kind() == LogScan.Kind.CORRUPT) {
+      throw new DamagedStorageException(
+          "storage directory " + directory + " is damaged: " + flaw.describe());
+    }
+    if (flaw.kind() == LogScan.Kind.TORN) {
+      marker.record(
+          marker.integrity() == Integrity.INTACT ? Integrity.TRUNCATED : marker.integrity());
+    }
+    // RocksDB drops a short tail itself, once it has made sure that no other node is writing it.
+    if (flaw.kind() != LogScan.Kind.SHORT) {
+      SyncedFiles.truncate(flaw.log(), flaw.offset());
     }
   }
 
   /**
    * Opens a damaged storage as of the last batch before the damage, and discards all later batches.
    *
+   * @param verdict the storage's {@link #integrity}, which is stored before anything is discarded
    * @throws DamagedStorageException if there is no such batch
    * @throws IOException as {@link #open}
    */
-  public static RocksStorage openBeforeDamage(Path directory, StorageOptions options)
+  public static RocksStorage openBeforeDamage(
+      Path directory, StorageOptions options, Integrity verdict) throws IOException {
+    IntegrityMarker marker = prepare(directory);
+    marker.record(verdict);
+    // RocksDB may overlook the flaw, and continue behind it.
+    Optional<LogScan.Flaw> flaw = LogScan.scanLast(directory);
+    if (flaw.isPresent()) {
+      SyncedFiles.truncate(flaw.get().log(), flaw.get().offset());
+    }
+    return open(directory, options, marker, WALRecoveryMode.PointInTimeRecovery);
+  }
+
+  private static IntegrityMarker prepare(Path directory) throws IOException {
+    RocksTables.prepare(directory);
+    return IntegrityMarker.read(directory, PageCache.identity(directory));
+  }
+
+  private static RocksStorage open(
+      Path directory, StorageOptions options, IntegrityMarker marker, WALRecoveryMode recovery)
       throws IOException {
-    RocksTables tables = RocksTables.open(directory, options, WALRecoveryMode.PointInTimeRecovery);
-    return new RocksStorage(directory, tables, options);
+    RocksTables tables = RocksTables.open(directory, options, recovery);
+    try {
+      if (options.durability() == Durability.OS) {
+        marker.beginUnsyncedWrites();
+      } else {
+        marker.endUnsyncedWrites();
+      }
+    } catch (IOException e) {
+      tables.close();
+      throw new IOException("storage directory " + directory + " cannot be written: " + e, e);
+    }
+    RocksStorage storage = new RocksStorage(directory, tables, marker, options);
+    storage.syncs.start();
+    return storage;
   }
 
   /**
@@ -178,16 +221,17 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
 
   @Override
   public void commit(Batch batch, Consumer<Result<Void>> durable) {
-    confirm(write(batch, true), durable);
+    confirm(write(batch, true), true, durable);
   }
 
   @Override
   public void commitAhead(Batch batch, Consumer<Result<Void>> durable) {
-    ((ChangeBatch) batch).checkMayOvertake();
-    confirm(write(batch, false), durable);
+    ChangeBatch changes = (ChangeBatch) batch;
+    changes.checkMayOvertake();
+    confirm(write(batch, false), changes.requiresSync(), durable);
   }
 
-  private void confirm(Result<Void> written, Consumer<Result<Void>> durable) {
+  private void confirm(Result<Void> written, boolean requiresSync, Consumer<Result<Void>> durable) {
     if (!written.isOk()) {
       durable.accept(written);
       return;
@@ -200,8 +244,34 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
           }
           durable.accept(result);
         };
-    syncs.ifPresentOrElse(
-        group -> group.await(callback), () -> step.execute(() -> callback.accept(written)));
+    syncs.confirm(requiresSync, callback);
+  }
+
+  @Override
+  public Integrity integrity() {
+    return marker.integrity();
+  }
+
+  /** Waits for the disk, at most once after each start. */
+  @Override
+  public void integrityRecorded() {
+    checkOpen();
+    if (marker.integrity() != Integrity.INTACT) {
+      fault.unlessFaulty(() -> marker.record(Integrity.INTACT));
+    }
+  }
+
+  @Override
+  public void writeBeforeReplayable(long key, Supplier<Bytes> meta) {
+    replayableMeta = Optional.of(() -> new Change.Put(Table.META, Keys.meta(key), meta.get()));
+  }
+
+  /**
+   * Runs on the node's thread, so that it cannot overwrite a later commit of the same key. After a
+   * failure, the rows are not written either.
+   */
+  private void writeReplayableMeta() {
+    replayableMeta.ifPresent(meta -> write(List.of(meta.get())));
   }
 
   @Override
@@ -212,6 +282,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
       writeBack.add(changes.take(), callback);
       return;
     }
+    writeReplayableMeta();
     Result<Void> written = write(batch, true);
     if (written.isOk()) {
       step.execute(() -> callback.accept(written));
@@ -228,8 +299,13 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     if (isAfterDirtyRows) {
       writeBack.flush();
     }
-    Result<Void> written = fault.unlessFaulty(() -> tables.write(changes));
+    Result<Void> written = write(changes);
     writeLatency.end(System.nanoTime(), tables.writtenBytes() - bytesBefore);
+    return written;
+  }
+
+  private Result<Void> write(List<Change> changes) {
+    Result<Void> written = fault.unlessFaulty(() -> tables.write(changes));
     if (written.isOk()) {
       rows.committed(changes);
       reclaimer.written(changes);
@@ -244,30 +320,19 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
 
   @Override
   public long syncs() {
-    return syncCount.get();
+    return syncs.count();
   }
 
   @Override
   public void onSync(LongConsumer listener) {
-    syncListener = listener;
-  }
-
-  private Result<Void> sync() {
-    syncCount.incrementAndGet();
-    long start = System.nanoTime();
-    syncLatency.begin(start);
-    Result<Void> result = fault.unlessFaulty(tables::sync);
-    long end = System.nanoTime();
-    syncLatency.end(end, 0);
-    syncListener.accept(end - start);
-    return result;
+    syncs.onSync(listener);
   }
 
   @Override
   public Optional<Duration> slowCommits() {
     long now = System.nanoTime();
     Optional<Duration> write = writeLatency.ifSlow(now);
-    return write.isPresent() ? write : syncLatency.ifSlow(now);
+    return write.isPresent() ? write : syncs.ifSlow(now);
   }
 
   /** A compaction writes its output before it deletes its input. */
@@ -444,15 +509,10 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     if (!closed) {
       closed = true;
       writeBack.close();
-      syncThread.ifPresent(RocksStorage::finish);
+      syncs.close();
       reads.close();
       reclaimer.close();
       tables.close();
     }
-  }
-
-  /** Waits for running syncs: closing the database beneath them would crash the process. */
-  private static void finish(ExecutorService thread) {
-    CompletableFuture.runAsync(thread::shutdown, thread).join();
   }
 }

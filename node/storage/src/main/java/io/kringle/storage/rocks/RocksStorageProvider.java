@@ -1,6 +1,7 @@
 package io.kringle.storage.rocks;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Integrity;
 import io.kringle.storage.StorageOptions;
 import io.kringle.storage.StorageProvider;
 import java.io.IOException;
@@ -31,8 +32,9 @@ public final class RocksStorageProvider implements StorageProvider {
   }
 
   @Override
-  public ArcStorage openBeforeDamage(Path directory, StorageOptions options) throws IOException {
-    return RocksStorage.openBeforeDamage(directory, options);
+  public ArcStorage openBeforeDamage(Path directory, StorageOptions options, Integrity verdict)
+      throws IOException {
+    return RocksStorage.openBeforeDamage(directory, options, verdict);
   }
 
   /** Returns the write-ahead logs. */

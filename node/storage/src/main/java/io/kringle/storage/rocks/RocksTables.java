@@ -2,6 +2,7 @@ package io.kringle.storage.rocks;
 
 import io.kringle.Durability;
 import io.kringle.common.Bytes;
+import io.kringle.common.io.SyncedFiles;
 import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.StorageOptions;
 import io.kringle.storage.table.CacheMiss;
@@ -12,7 +13,6 @@ import io.kringle.storage.table.Span;
 import io.kringle.storage.table.Table;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,7 +42,8 @@ import org.rocksdb.WriteBatch;
 
 /**
  * Maps the tables to column families of a RocksDB. Not thread-safe, except for {@link #get}, {@link
- * #visit}, {@link #writeSorted}, {@link #sync}, {@link #flush} and {@link #compact}.
+ * #visit}, {@link #writeSorted}, {@link #sequence}, {@link #sync}, {@link #flush} and {@link
+ * #compact}.
  */
 final class RocksTables implements AutoCloseable {
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -77,16 +78,23 @@ final class RocksTables implements AutoCloseable {
     this.families = families;
   }
 
-  /** Opens or creates the database. Throws if the recovery mode does not tolerate damage. */
-  static RocksTables open(Path directory, StorageOptions options, WALRecoveryMode damage)
-      throws IOException {
+  /** Creates a directory unless it exists, and loads RocksDB. */
+  static void prepare(Path directory) throws IOException {
     try {
-      Files.createDirectories(directory);
+      SyncedFiles.createDirectories(directory);
       NativeLibrary.load(directory);
     } catch (IOException e) {
       throw new IOException(
           "storage directory " + directory + " cannot be created or written: " + e, e);
     }
+  }
+
+  /**
+   * Opens or creates the database in a {@linkplain #prepare prepared} directory. Throws if the
+   * recovery mode does not tolerate damage. All that it recovers is synced when this returns.
+   */
+  static RocksTables open(Path directory, StorageOptions options, WALRecoveryMode damage)
+      throws IOException {
     TableFiles before = TableFiles.list(directory);
     RocksTuning tuning =
         new RocksTuning(options.durability(), options.settings(RocksMemory.class), damage);
@@ -157,7 +165,7 @@ final class RocksTables implements AutoCloseable {
   private static DamagedStorageException damaged(Path directory, RocksDBException e)
       throws IOException {
     String position =
-        LogScan.scanDirectory(directory).damage().map(found -> " (" + found + ")").orElse("");
+        LogScan.findDamage(directory).map(found -> " (" + found.describe() + ")").orElse("");
     return new DamagedStorageException(
         "storage directory " + directory + " is damaged: " + e.getMessage() + position, e);
   }

@@ -36,6 +36,7 @@ final class WriteBack implements AutoCloseable {
   private static final int CHANGED_THRESHOLDS = 4;
 
   private final RowCache cache;
+  private final Runnable beforeWrite;
   private final Function<List<Change>, Result<Void>> writer;
   private final Consumer<List<Change>> onWritten;
   private final Executor step;
@@ -54,15 +55,18 @@ final class WriteBack implements AutoCloseable {
   /**
    * Creates an idle instance.
    *
+   * @param beforeWrite runs on the node's thread before each write-back
    * @param writer writes changes of distinct rows; called by any thread
    * @param onWritten hears of the written changes, on the node's thread
    */
   WriteBack(
       RowCache cache,
+      Runnable beforeWrite,
       Function<List<Change>, Result<Void>> writer,
       Consumer<List<Change>> onWritten,
       Executor step) {
     this.cache = cache;
+    this.beforeWrite = beforeWrite;
     this.writer = writer;
     this.onWritten = onWritten;
     this.step = step;
@@ -115,6 +119,7 @@ final class WriteBack implements AutoCloseable {
   private Job start(Executor executor) {
     Job job;
     if (lastResult.isOk()) {
+      beforeWrite.run();
       List<Change> changes = cache.beginWriteBack();
       job =
           new Job(

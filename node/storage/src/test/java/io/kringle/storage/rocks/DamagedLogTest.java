@@ -7,6 +7,7 @@ import io.kringle.Durability;
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ArcStorage.Batch;
+import io.kringle.replication.Integrity;
 import io.kringle.ring.Id;
 import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.StorageOptions;
@@ -39,8 +40,11 @@ final class DamagedLogTest {
   }
 
   private RocksStorage open(Path directory) throws IOException {
-    return RocksStorage.open(
-        directory, new StorageOptions(Durability.OS, 0, 0, List.of(RocksMemory.DEFAULT), steps));
+    return RocksStorage.open(directory, options());
+  }
+
+  private StorageOptions options() {
+    return new StorageOptions(Durability.FSYNC, 0, 0, List.of(RocksMemory.DEFAULT), steps);
   }
 
   private static void commit(RocksStorage storage, int number) {
@@ -132,10 +136,7 @@ final class DamagedLogTest {
     Path directory = killedAfter(BATCHES);
     flip(onlyLog(directory), Files.size(onlyLog(directory)) / 2);
 
-    RocksStorage found =
-        RocksStorage.openBeforeDamage(
-            directory,
-            new StorageOptions(Durability.OS, 0, 0, List.of(RocksMemory.DEFAULT), steps));
+    RocksStorage found = RocksStorage.openBeforeDamage(directory, options(), Integrity.DAMAGED);
     int left = entries(found);
     assertThat(left).isBetween(BATCHES / 2 - 10, BATCHES / 2 + 10);
     assertThat(found.metas()).containsExactly(new ArcStorage.Meta(1, bytes("applied " + left)));
@@ -143,7 +144,61 @@ final class DamagedLogTest {
 
     RocksStorage again = open(directory);
     assertThat(entries(again)).isEqualTo(left);
+    assertThat(again.integrity()).isEqualTo(Integrity.DAMAGED);
     again.close();
+  }
+
+  @Test
+  void aWrongLengthInTheLastBlockIsNotTakenForTheEnd() throws IOException {
+    Path directory = killedAfter(3);
+    flip(onlyLog(directory), 5);
+
+    assertThatThrownBy(() -> open(directory)).isInstanceOf(DamagedStorageException.class);
+  }
+
+  /** In the first block, at the start of a later one, and in the last one. */
+  @ParameterizedTest
+  @ValueSource(ints = {4_096, 65_536, 102_400})
+  void aHoleOfBlankSectorsEndsTheLogAndIsAPossibleLoss(int at) throws IOException {
+    Path directory = killedAfter(BATCHES);
+    assertThat(Files.size(onlyLog(directory))).isGreaterThan(at + 2_048L);
+    blank(onlyLog(directory), at, 512);
+
+    RocksStorage found = open(directory);
+    int left = entries(found);
+    assertThat(left).isBetween(1, BATCHES - 1);
+    assertThat(found.metas()).containsExactly(new ArcStorage.Meta(1, bytes("applied " + left)));
+    assertThat(found.integrity()).isEqualTo(Integrity.TRUNCATED);
+    found.close();
+  }
+
+  @Test
+  void aTailThatWasNeverWrittenIsHarmless() throws IOException {
+    Path directory = killedAfter(BATCHES);
+    blank(onlyLog(directory), 65_536 - 512, (int) Files.size(onlyLog(directory)));
+
+    RocksStorage found = open(directory);
+    assertThat(entries(found)).isBetween(1, BATCHES - 1);
+    assertThat(found.integrity()).isEqualTo(Integrity.INTACT);
+    found.close();
+  }
+
+  @Test
+  void aFlippedBitInTheLastBatchIsAPossibleLoss() throws IOException {
+    Path directory = killedAfter(BATCHES);
+    flip(onlyLog(directory), lastBatchAt + CONTENT);
+
+    RocksStorage found = open(directory);
+    assertThat(entries(found)).isEqualTo(BATCHES - 1);
+    assertThat(found.integrity()).isEqualTo(Integrity.TRUNCATED);
+    found.close();
+  }
+
+  private static void blank(Path file, long at, int length) throws IOException {
+    try (RandomAccessFile changed = new RandomAccessFile(file.toFile(), "rw")) {
+      changed.seek(at);
+      changed.write(new byte[length]);
+    }
   }
 
   @ParameterizedTest
@@ -154,6 +209,7 @@ final class DamagedLogTest {
 
     RocksStorage found = open(directory);
     assertThat(entries(found)).isEqualTo(BATCHES - 1);
+    assertThat(found.integrity()).isEqualTo(Integrity.INTACT);
     found.close();
   }
 

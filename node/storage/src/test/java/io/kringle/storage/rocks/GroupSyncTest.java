@@ -55,6 +55,36 @@ final class GroupSyncTest {
     assertThat(trace).containsExactly("sync", "sync", "early durable", "late durable");
   }
 
+  private void writeWithoutSync(String name) {
+    syncs.follow(result -> trace.add(name + (result.isOk() ? " written" : " failed")));
+  }
+
+  @Test
+  void unsyncedWritesKeepTheirPlaceAndCauseNoSync() {
+    duringSync = () -> writeWithoutSync("d");
+    writeWithoutSync("a");
+    write("b");
+    writeWithoutSync("c");
+    worker.run();
+    writeWithoutSync("e");
+    steps.run();
+    assertThat(trace)
+        .containsExactly("sync", "a written", "b durable", "c written", "d written", "e written");
+  }
+
+  @Test
+  void nothingIsConfirmedAfterAFailedSync() {
+    outcome = Result.failed(Failure.Kind.UNAVAILABLE, "storage: disk on fire");
+    write("a");
+    worker.run();
+    outcome = Done.RESULT;
+    writeWithoutSync("b");
+    write("c");
+    worker.run();
+    steps.run();
+    assertThat(trace).containsExactly("sync", "a failed", "b failed", "c failed");
+  }
+
   @Test
   void aFailedSyncFailsAllThatWaitedForIt() {
     outcome = Result.failed(Failure.Kind.UNAVAILABLE, "storage: disk on fire");

@@ -96,6 +96,26 @@ final class ReplayableCommitTest {
   }
 
   @Test
+  void eachWriteBackFirstWritesItsMetadata() {
+    List<Long> rowsBefore = new ArrayList<>();
+    storage.writeBeforeReplayable(
+        7,
+        () -> {
+          rowsBefore.add(storage.tables().sequence());
+          return Bytes.utf8("meta " + rowsBefore.size());
+        });
+    put(1, 100);
+    assertThat(storage.metas()).isEmpty();
+    storage.setShortOfSpace(true);
+    awaitCallbacks(1);
+    put(2, 100);
+    storage.commit(storage.batch(), result -> {});
+
+    assertThat(rowsBefore).containsExactly(0L, 2L);
+    assertThat(storage.metas()).containsExactly(new ArcStorage.Meta(7, Bytes.utf8("meta 2")));
+  }
+
+  @Test
   void tenThousandRecordsOfAKilobyteStayCached() throws RocksDBException {
     storage.setShortOfSpace(true);
     for (int i = 0; i < 10_000; i++) {

@@ -30,6 +30,7 @@ final class WriteBackTest {
   private final WriteBack writeBack =
       new WriteBack(
           cache,
+          () -> {},
           changes -> {
             writes.acquireUninterruptibly();
             return outcome;

@@ -1,0 +1,83 @@
+package io.kringle.common.io;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+
+/**
+ * Changes files and directories so that the change survives a power failure once the method has
+ * returned. Syncing a file saves only its content: its name is part of its directory, which needs a
+ * sync of its own. {@link AtomicFile} replaces the content of a file.
+ */
+public final class SyncedFiles {
+  private SyncedFiles() {}
+
+  /** Creates a directory unless it exists. Missing parents are created without the attributes. */
+  public static void createDirectories(Path directory, FileAttribute<?>... attributes)
+      throws IOException {
+    if (Files.isDirectory(directory)) {
+      return;
+    }
+    Path parent = directory.toAbsolutePath().getParent();
+    if (parent != null) {
+      createDirectories(parent);
+    }
+    try {
+      Files.createDirectory(directory, attributes);
+    } catch (FileAlreadyExistsException taken) {
+      if (!Files.isDirectory(directory)) {
+        throw taken;
+      }
+    }
+    syncName(directory);
+  }
+
+  /** Renames a directory or a file atomically. Its content must be synced already. */
+  public static void rename(Path from, Path target) throws IOException {
+    Files.move(from, target, StandardCopyOption.ATOMIC_MOVE);
+    syncName(target);
+  }
+
+  /** Copies a file to a new one. */
+  public static void copy(Path from, Path target) throws IOException {
+    Files.copy(from, target);
+    try (FileChannel channel = FileChannel.open(target, StandardOpenOption.WRITE)) {
+      channel.force(true);
+    }
+    syncName(target);
+  }
+
+  /** Shortens a file. */
+  public static void truncate(Path file, long size) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.truncate(size).force(true);
+    }
+  }
+
+  /** Deletes a file, or a directory with its content, if it exists. */
+  public static void delete(Path path) throws IOException {
+    if (Files.exists(path)) {
+      FileTrees.delete(path);
+      syncName(path);
+    }
+  }
+
+  /** Syncs the directory in which a name was created or removed. */
+  public static void syncName(Path path) throws IOException {
+    Path directory = path.toAbsolutePath().getParent();
+    if (directory == null) {
+      return;
+    }
+    try (FileChannel channel = FileChannel.open(directory)) {
+      channel.force(true);
+    } catch (AccessDeniedException unreadable) {
+      // Windows opens no directory, and a drop box permits only writing.
+    }
+  }
+}
