@@ -23,15 +23,16 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 
 /**
- * Opens a node's storage engine, and decides how the node starts if its data is corrupt. The
- * decision depends on the node's replica groups:
+ * Opens a node's storage engine, and decides how the node starts if its data is corrupt. The node
+ * cannot know whether the other replicas are intact, so it keeps all that it can:
  *
  * <ul>
- *   <li>Each group has a majority without this node: the others have all records, and this node
- *       starts as a new member.
- *   <li>A group has one other member: this node continues with what was written before the damage,
- *       since the other member has the rest and the group needs both for a majority.
- *   <li>This node is alone: it refuses to start unless {@code kringle.store.accept-damage} is set.
+ *   <li>It backs up the damaged files, and continues with what was written before the damage. Its
+ *       storage reports {@link Integrity#DAMAGED}, and its replica groups repair it.
+ *   <li>If the storage has no such state, the node backs up all of it and starts as a new member.
+ *   <li>If it is the only voter of an arc, it does neither unless {@code
+ *       kringle.store.accept-damage} is set. No other node could repair it, so its storage then
+ *       reports {@link Integrity#TRUNCATED}.
  * </ul>
  */
 public record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers remembered) {
@@ -94,11 +95,8 @@ public record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers 
   private ArcStorage openDamaged(
       DataDirectory directory, DamagedStorageException damage, StorageOptions options)
       throws IOException {
-    Redundancy redundancy = redundancy(directory);
-    if (redundancy == Redundancy.AMPLE) {
-      throw new RecordsLostException(String.valueOf(damage.getMessage()));
-    }
-    if (redundancy == Redundancy.ALONE && !config.storage().acceptDamage()) {
+    boolean isAlone = redundancy(directory) == Redundancy.ALONE;
+    if (isAlone && !config.storage().acceptDamage()) {
       throw ApiFailures.cannotStart(
           damage.getMessage()
               + ". No other node has these records. Restore the directory from a backup, or accept"
@@ -112,7 +110,9 @@ public record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers 
       directory.copyAside(files);
     }
     try {
-      ArcStorage before = engine.openBeforeDamage(place, options, Integrity.DAMAGED);
+      ArcStorage before =
+          engine.openBeforeDamage(
+              place, options, isAlone ? Integrity.TRUNCATED : Integrity.DAMAGED);
       LOG.error(
           "{}: continuing without the records that were written after the damage",
           damage.getMessage());
@@ -125,8 +125,9 @@ public record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers 
   private Redundancy redundancy(DataDirectory directory) {
     Optional<List<ArcStorage.Meta>> metas =
         config.storageProvider().remainingMetas(directory.records());
-    if (metas.isEmpty()) {
-      return remembered.snapshot().isEmpty() ? Redundancy.ALONE : Redundancy.AMPLE;
+    if (metas.isEmpty() || metas.get().isEmpty()) {
+      boolean hasCopies = config.replicas() > 1 && !remembered.snapshot().isEmpty();
+      return hasCopies ? Redundancy.AMPLE : Redundancy.ALONE;
     }
     Identity self = directory.identity();
     return Redundancy.of(metas.get(), codec, self.id(), self.incarnation());

@@ -87,13 +87,14 @@ class RecordsQuarantineTest {
   }
 
   @Test
-  void keepsOnlyTwoNewestSetAsideDirectories() throws IOException {
+  void keepsEveryDirectoryThatWasSetAside() throws IOException {
     try (DataDirectory directory = open()) {
       for (int i = 1; i <= 4; i++) {
         writeRecords(directory, "" + i);
         directory.becomeNewMember("damaged", RANDOM);
       }
-      assertThat(aside()).containsExactly("records.aside-3", "records.aside-4");
+      assertThat(aside()).hasSize(4);
+      assertThat(temporary.resolve("data/records.aside-1/file")).hasContent("1");
       assertThat(temporary.resolve("data/records.aside-4/file")).hasContent("4");
     }
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node gives up damaged records only if others have them, or its operator agrees. */
+/** A node keeps all that it can of damaged records, and a lone one asks its operator first. */
 final class StorageOpenerTest {
   private final RememberedPeers peers = new RememberedPeers();
   @TempDir Path data;
@@ -41,7 +41,11 @@ final class StorageOpenerTest {
     directory.close();
   }
 
-  private StorageOpener opener(String setting, boolean value) {
+  private void rememberPeer() {
+    peers.reached(new Peer(Id.ZERO, new Endpoint("10.0.0.1", 7400), 1));
+  }
+
+  private StorageOpener opener(String setting, Object value) {
     Map<String, ?> settings =
         Map.of(
             "data",
@@ -74,22 +78,48 @@ final class StorageOpenerTest {
     assertThat(open(true)).isInstanceOf(NoStorage.class);
 
     assertThat(data.resolve("records.aside-1/log")).hasContent("writes");
+    assertThat(directory.records().resolve("verdict")).hasContent("TRUNCATED");
+  }
+
+  @Test
+  void aRepeatedStartCopiesOnlyFilesThatHaveChanged() throws IOException {
+    open(true);
+    open(true);
+    assertThat(data.resolve("records.aside-2")).doesNotExist();
+
+    Files.writeString(directory.records().resolve("log"), "other writes");
+    open(true);
+
+    assertThat(data.resolve("records.aside-1/log")).hasContent("writes");
+    assertThat(data.resolve("records.aside-2/log")).hasContent("other writes");
   }
 
   @Test
   void recordsThatCannotBeRepairedAreLost() throws IOException {
     Files.createFile(directory.records().resolve("hopeless"));
 
+    assertThatThrownBy(() -> open(false)).hasMessageContaining("kringle.store.accept-damage");
     assertThatThrownBy(() -> open(true))
         .isInstanceOf(RecordsLostException.class)
         .hasMessageContaining("bad table");
   }
 
   @Test
-  void aNodeWithPeersStartsAsANewMember() {
-    peers.reached(new Peer(Id.ZERO, new Endpoint("10.0.0.1", 7400), 1));
+  void aNodeWithPeersButTheOnlyReplicaRefusesToStart() {
+    rememberPeer();
 
-    assertThatThrownBy(() -> open(false)).isInstanceOf(RecordsLostException.class);
+    assertThatThrownBy(() -> opener("replicas", 1).open(Optional.of(directory), Runnable::run))
+        .hasMessageContaining("kringle.store.accept-damage");
+  }
+
+  @Test
+  void aNodeWithPeersContinuesBeforeTheDamage() {
+    rememberPeer();
+
+    assertThat(open(false)).isInstanceOf(NoStorage.class);
+
+    assertThat(data.resolve("records.aside-1/log")).hasContent("writes");
+    assertThat(directory.records().resolve("verdict")).hasContent("DAMAGED");
     assertThat(opener("client", false).isKeptByOthers(directory)).isTrue();
   }
 
