@@ -46,6 +46,12 @@ public final class BlobFile {
   private final DiskSpace.Reservation reservation;
   private final AtomicLong unsyncedBytes = new AtomicLong();
 
+  /**
+   * Whether a sync of the data has failed. Linux then takes the unwritten pages for clean, so the
+   * next sync succeeds without them unless they are written again.
+   */
+  private volatile boolean needsRewrite;
+
   /** Orders all changes of the files. Taken before the monitor, which is never held during I/O. */
   private final Object writeLock = new Object();
 
@@ -205,8 +211,9 @@ public final class BlobFile {
       return isSynced;
     }
     // A power loss or another program may have changed the data since a piece was marked.
+    boolean rewrites = needsRewrite;
     for (int piece = 0; piece < manifest.pieces(); piece++) {
-      verify(piece, (at, chunk) -> {});
+      verify(piece, rewrites ? this::rewrite : (at, chunk) -> {});
     }
     synchronized (writeLock) {
       checkExists();
@@ -215,15 +222,33 @@ public final class BlobFile {
     if (!isComplete()) {
       return false;
     }
-    List.of(data, manifestFile, context.directory().path()).forEach(context.directory()::sync);
+    syncData();
+    List.of(manifestFile, context.directory().path()).forEach(context.directory()::sync);
     synchronized (writeLock) {
-      if (present.changes() == before) {
+      if (present.changes() == before && rewrites == needsRewrite) {
+        needsRewrite = false;
         set(SYNCED, true);
         context.directory().sync(state.path());
         return true;
       }
     }
     return sync();
+  }
+
+  private void rewrite(long position, ByteBuffer chunk) {
+    synchronized (writeLock) {
+      checkExists();
+      FileIo.write(data, position, chunk);
+    }
+  }
+
+  private void syncData() {
+    try {
+      context.directory().sync(data);
+    } catch (KringleException failed) {
+      needsRewrite = true;
+      throw failed;
+    }
   }
 
   /** Starts to receive a piece, without blocking. A piece may have several writers at a time. */
@@ -275,7 +300,7 @@ public final class BlobFile {
     reservation.written(length);
     if (!isCache() && unsyncedBytes.addAndGet(length) >= FileIo.SYNC_BYTES) {
       unsyncedBytes.set(0);
-      context.directory().sync(data);
+      syncData();
     }
     return true;
   }
