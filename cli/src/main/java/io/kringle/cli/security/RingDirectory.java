@@ -4,12 +4,15 @@ import io.kringle.auth.InitialTokens;
 import io.kringle.auth.Tokens;
 import io.kringle.common.access.Role;
 import io.kringle.common.io.FileTrees;
+import io.kringle.common.io.SyncedFiles;
 import io.kringle.node.files.NodeKeyFile;
 import io.kringle.node.files.SecretFile;
 import io.kringle.transport.identity.RingKey;
 import io.kringle.transport.identity.SigningKey;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Duration;
@@ -92,11 +95,15 @@ final class RingDirectory {
    */
   void create(Path directory) throws IOException {
     Path parent = Objects.requireNonNull(directory.toAbsolutePath().getParent());
-    Files.createDirectories(parent);
+    SyncedFiles.createDirectories(parent);
     Path partial = Files.createTempDirectory(parent, ".kringle-init-");
     try {
       fill(partial);
-      Files.move(partial, directory);
+      // A rename would replace an empty directory.
+      if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+        throw new FileAlreadyExistsException(directory.toString());
+      }
+      SyncedFiles.rename(partial, directory);
     } finally {
       FileTrees.delete(partial);
     }

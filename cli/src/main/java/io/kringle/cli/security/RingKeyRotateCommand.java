@@ -2,6 +2,7 @@ package io.kringle.cli.security;
 
 import io.kringle.cli.security.Rollout.Content;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.common.io.SyncedFiles;
 import io.kringle.transport.identity.RingKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +53,7 @@ final class RingKeyRotateCommand implements Runnable {
       rollout.issue(key, List.of(new Content(TRUSTED, authority)));
       revokeAgain(file, key);
       publish(authority);
-      Files.delete(marker);
+      SyncedFiles.delete(marker);
     } catch (IOException unusable) {
       throw RingKeyFile.failure("cannot use ", marker, unusable);
     }

@@ -5,17 +5,14 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
@@ -73,17 +70,6 @@ public final class AtomicFile implements AutoCloseable {
     }
   }
 
-  /** Renames a synced file over its target, and syncs the directory, which holds the name. */
-  public static void rename(Path from, Path target) throws IOException {
-    Files.move(from, target, StandardCopyOption.ATOMIC_MOVE);
-    Path directory = Objects.requireNonNull(target.toAbsolutePath().getParent());
-    try (FileChannel channel = FileChannel.open(directory)) {
-      channel.force(true);
-    } catch (AccessDeniedException unreadable) {
-      // Windows opens no directory, and a drop box permits only writing.
-    }
-  }
-
   /** Returns an unbuffered stream, which need not be closed. */
   public OutputStream out() {
     return new CheckedOutputStream(Channels.newOutputStream(channel), written);
@@ -99,7 +85,7 @@ public final class AtomicFile implements AutoCloseable {
     if (!isUnchanged()) {
       throw new IOException("the temporary file " + partial + " was removed or changed meanwhile");
     }
-    rename(partial, target);
+    SyncedFiles.rename(partial, target);
   }
 
   private boolean isUnchanged() throws IOException {

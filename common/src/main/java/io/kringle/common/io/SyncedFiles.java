@@ -1,6 +1,7 @@
 package io.kringle.common.io;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -9,6 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.util.EnumSet;
+import java.util.Set;
 
 /**
  * Changes files and directories so that the change survives a power failure once the method has
@@ -36,6 +39,39 @@ public final class SyncedFiles {
       }
     }
     syncName(directory);
+  }
+
+  /** Creates a file, and fails if it exists. */
+  public static void create(Path file, byte[] content, FileAttribute<?>... attributes)
+      throws IOException {
+    write(
+        file,
+        content,
+        EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+        attributes);
+  }
+
+  /** Appends to a file, and creates it if necessary. */
+  public static void append(Path file, byte[] content, FileAttribute<?>... attributes)
+      throws IOException {
+    write(
+        file,
+        content,
+        EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+        attributes);
+  }
+
+  private static void write(
+      Path file, byte[] content, Set<StandardOpenOption> options, FileAttribute<?>[] attributes)
+      throws IOException {
+    try (FileChannel channel = FileChannel.open(file, options, attributes)) {
+      ByteBuffer rest = ByteBuffer.wrap(content);
+      while (rest.hasRemaining()) {
+        channel.write(rest);
+      }
+      channel.force(true);
+    }
+    syncName(file);
   }
 
   /** Renames a directory or a file atomically. Its content must be synced already. */
@@ -69,7 +105,7 @@ public final class SyncedFiles {
   }
 
   /** Syncs the directory in which a name was created or removed. */
-  public static void syncName(Path path) throws IOException {
+  private static void syncName(Path path) throws IOException {
     Path directory = path.toAbsolutePath().getParent();
     if (directory == null) {
       return;

@@ -7,6 +7,7 @@ import io.kringle.common.io.AtomicFile;
 import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.FileTrees;
 import io.kringle.common.io.Logs;
+import io.kringle.common.io.SyncedFiles;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -41,6 +42,7 @@ import org.slf4j.Logger;
  *   <li>{@code peers.json}: see {@link PeersFile}
  *   <li>{@code endpoint.txt}: the address of the node when it was last in its ring
  *   <li>{@code records/}: the files of the storage engine
+ *   <li>{@code records.aside-N/}: see {@link RecordBackups}
  *   <li>{@code scratch/}: the same for a node that keeps no records when it stops; removed when the
  *       directory is opened or closed
  *   <li>{@code lock}: locked by the process that uses the directory
@@ -352,7 +354,7 @@ public final class DataDirectory implements AutoCloseable {
 
   private static void delete(Path tree) {
     try {
-      FileTrees.delete(tree);
+      SyncedFiles.delete(tree);
     } catch (IOException | UncheckedIOException failed) {
       throw NodeFiles.failure("cannot empty " + tree, failed);
     }

@@ -1,5 +1,6 @@
 package io.kringle.node.files;
 
+import io.kringle.common.io.SyncedFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -42,14 +43,7 @@ final class PrivateFiles {
 
   /** Creates a private directory if it does not exist. Missing parents get default permissions. */
   static void createDirectory(Path path) throws IOException {
-    if (Files.isDirectory(path)) {
-      return;
-    }
-    Path above = path.toAbsolutePath().getParent();
-    if (above != null) {
-      Files.createDirectories(above);
-    }
-    Files.createDirectory(path, hasPermissions(path) ? asAttributes(DIRECTORY) : NOTHING);
+    SyncedFiles.createDirectories(path, hasPermissions(path) ? asAttributes(DIRECTORY) : NOTHING);
   }
 
   private static FileAttribute<?>[] asAttributes(Set<PosixFilePermission> allowed) {

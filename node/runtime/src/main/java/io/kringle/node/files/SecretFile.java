@@ -2,17 +2,13 @@ package io.kringle.node.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kringle.common.io.SyncedFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Set;
 
-/** Writes files that only their owner can read. */
+/** Writes files that only their owner can read, and that survive a power failure. */
 public final class SecretFile {
   private SecretFile() {}
 
@@ -23,7 +19,7 @@ public final class SecretFile {
    */
   public static void create(Path file, String content) throws IOException {
     try {
-      write(file, content.getBytes(UTF_8), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      SyncedFiles.create(file, content.getBytes(UTF_8), PrivateFiles.attributes(file));
     } catch (FileAlreadyExistsException taken) {
       throw taken;
     } catch (IOException failed) {
@@ -40,18 +36,6 @@ public final class SecretFile {
 
   /** Appends to a file, and creates it if necessary. */
   public static void append(Path file, String content) throws IOException {
-    write(file, content.getBytes(UTF_8), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-  }
-
-  /** Writes to a file that only its owner can read, and syncs it. */
-  static void write(Path file, byte[] content, OpenOption... options) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(file, Set.of(options), PrivateFiles.attributes(file))) {
-      ByteBuffer rest = ByteBuffer.wrap(content);
-      while (rest.hasRemaining()) {
-        channel.write(rest);
-      }
-      channel.force(true);
-    }
+    SyncedFiles.append(file, content.getBytes(UTF_8), PrivateFiles.attributes(file));
   }
 }

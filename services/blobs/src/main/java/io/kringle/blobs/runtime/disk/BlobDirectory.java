@@ -1,5 +1,6 @@
 package io.kringle.blobs.runtime.disk;
 
+import io.kringle.common.io.SyncedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -43,9 +44,9 @@ final class BlobDirectory {
     if (path == null) {
       try {
         if (configured.isPresent()) {
-          path =
-              Files.createDirectories(
-                  configured.get(), FileIo.permissions(configured.get(), "rwx------"));
+          SyncedFiles.createDirectories(
+              configured.get(), FileIo.permissions(configured.get(), "rwx------"));
+          path = configured.get();
         } else {
           temporary = new TemporaryDirectory(Path.of(System.getProperty("java.io.tmpdir")));
           path = temporary.path();
@@ -53,7 +54,6 @@ final class BlobDirectory {
       } catch (IOException e) {
         throw FileIo.failure("cannot create", configured.orElse(Path.of("kringle-blobs")), e);
       }
-      configured.map(Path::toAbsolutePath).map(Path::getParent).ifPresent(FileIo::sync);
     }
     return path;
   }

@@ -5,9 +5,9 @@ import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Sha256;
-import io.kringle.common.io.AtomicFile;
 import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
+import io.kringle.common.io.SyncedFiles;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -156,7 +156,7 @@ final class FileIo {
   /** Renames a file atomically and durably, replacing the target. */
   static void rename(Path from, Path to) {
     try {
-      AtomicFile.rename(from, to);
+      SyncedFiles.rename(from, to);
     } catch (IOException e) {
       throw failure("cannot write", to, e);
     }
