@@ -74,6 +74,8 @@ jobs:
           - deploy-test
           - upgrade-test
           - fault-test
+          - power-fsync
+          - power-os
           - seeds-data
           - seeds-messages
           - seeds-work

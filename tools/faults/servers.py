@@ -58,10 +58,11 @@ class Server(Node):
 class Servers(Ring):
     """Creates the directories of a ring, but starts nothing. What enters self.resources ends after the processes."""
 
-    def __init__(self, work, command, slowdown):
+    def __init__(self, work, command, options):
         self.work = work
         self.command = command
-        self.slowdown = slowdown
+        self.options = options
+        self.slowdown = options.slowdown
         self.directory = work / 'ring'
         self.resources = contextlib.ExitStack()
         self.nodes = [Server(name, self, reserve_port(self.resources), reserve_port(self.resources))
