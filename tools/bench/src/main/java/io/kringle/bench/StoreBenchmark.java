@@ -32,9 +32,9 @@ import java.util.function.Supplier;
  * direct client, and must reach {@value #ONE_ADDRESS_TARGET} of its rate.
  *
  * <p>The parts {@code cached} and {@code uncached} measure what the disk costs. The first uses few
- * records. It compares puts at the default durability with puts in memory, and both gets and puts
- * with {@code --baseline GETS,PUTS}, the rates that another build has reached on the same machine.
- * The second runs an {@link UncachedLoad}.
+ * records. It compares puts at the durability os with puts in memory, and both gets and puts with
+ * {@code --baseline GETS,PUTS}, the rates that another build has reached on the same machine. The
+ * second runs an {@link UncachedLoad}.
  */
 public final class StoreBenchmark {
   private static final String DEFAULTS =

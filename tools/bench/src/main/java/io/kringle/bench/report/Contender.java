@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** A system, such as etcd, in one configuration of the benchmark that compares it with Kringle. */
 public enum Contender {
-  KRINGLE("Kringle, default", Setup.DEFAULT, "#2f81f7"),
+  KRINGLE("Kringle, os", Setup.DEFAULT, "#2f81f7"),
   REDIS("Redis", Setup.DEFAULT, "#e5534b"),
   NATS("NATS JetStream", Setup.DEFAULT, "#2da44e"),
   KRINGLE_FSYNC("Kringle, fsync", Setup.SYNCED, "#8a6fe8"),
