@@ -100,6 +100,8 @@ public enum Finding {
   OTHER_RING,
   /** A node reaches none of the peers that it remembers. */
   PEERS_UNREACHABLE,
+  /** A recovery may have lost acknowledged writes. */
+  POSSIBLE_LOSS,
   /** Replicas are missing or catching up. */
   REPLICAS_CATCHING_UP,
   /** The ring is closed until a restore is finished. */

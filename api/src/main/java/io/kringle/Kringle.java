@@ -2,6 +2,7 @@ package io.kringle;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
@@ -177,6 +178,16 @@ public interface Kringle extends AutoCloseable {
   KringleFuture<ArcRecovery> recover(String arc, RecoveryConsent consent);
 
   /**
+   * {@linkplain #recover Recovers} every unavailable arc of the ring, each from the best replica on
+   * any responding member.
+   *
+   * @param consent the data loss that the caller accepts
+   * @return the result for each such arc; fails with {@code INVALID} if this node is a client.
+   *     After any other failure, some arcs may have been recovered, and the call may be repeated
+   */
+  KringleFuture<List<ArcRecovery>> recoverAll(RecoveryConsent consent);
+
+  /**
    * Declares a range empty that has permanently lost all its replicas, so that it can be used
    * again. Its versions and fencing tokens continue far above those of all other arcs. If a replica
    * of the range returns later, its node sets the data aside and does not serve it.
@@ -188,6 +199,15 @@ public interface Kringle extends AutoCloseable {
    *     failure, the call may be repeated
    */
   KringleFuture<GapRecovery> recoverGap(IdRange gap, RecoveryConsent consent);
+
+  /**
+   * Ends the finding {@link Finding#POSSIBLE_LOSS} in the whole ring. A later recovery is reported
+   * again.
+   *
+   * @return fails with {@code INVALID} if this node is a client. After any other failure, such as
+   *     an unavailable arc, the call may be repeated
+   */
+  KringleFuture<Void> dismissLoss();
 
   /**
    * Deletes a collection, such as a partition of a queue, that its leader has suspended after a

@@ -20,6 +20,9 @@ public final class Names {
   /** The prefix of the keys in which Kringle keeps its own records, such as access tokens. */
   public static final String INTERNAL = ".kringle/";
 
+  /** The prefix of the keys of access tokens. Their changes are synced at every durability. */
+  public static final String TOKENS = INTERNAL + "tokens/";
+
   private static final int ABBREVIATED_LENGTH = 40;
 
   private Names() {}

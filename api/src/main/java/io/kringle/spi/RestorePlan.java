@@ -39,6 +39,11 @@ public record RestorePlan(long backup, long versionBase, int recoveries) {
         backup, ((version >> COUNT_BITS) + epochs) << COUNT_BITS, recoveries + epochs);
   }
 
+  /** Returns the start of the epoch after that of a version; it saturates. */
+  public static long nextEpoch(long version) {
+    return Math.min(version | ((1L << COUNT_BITS) - 1), Long.MAX_VALUE - 1) + 1;
+  }
+
   /** Returns the version with which a record is restored. */
   public long versionOf(long original) {
     return versionBase + (original & ((1L << COUNT_BITS) - 1));

@@ -45,6 +45,9 @@ public interface Backups {
    */
   void declareEmpty(Arc range, List<ArcStatus> others, Consumer<Result<Arc>> done);
 
+  /** Dismisses the possible loss of every arc that was recovered; reports whether any had one. */
+  void dismissLoss(Consumer<Result<Boolean>> done);
+
   /** Returns the ranges of the replicas that this node has set aside, by number. */
   Map<Long, Arc> setAside();
 

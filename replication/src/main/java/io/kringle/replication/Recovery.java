@@ -1,7 +1,9 @@
 package io.kringle.replication;
 
+import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The result of an attempt to force a key range (arc) back into service after most of its replicas
@@ -22,7 +24,8 @@ public record Recovery(
     boolean complete,
     List<Member> members,
     List<String> obstacles,
-    boolean recovered) {
+    boolean recovered)
+    implements Message {
   public Recovery {
     members = List.copyOf(members);
     obstacles = List.copyOf(obstacles);
@@ -30,6 +33,15 @@ public record Recovery(
 
   public Recovery asRecovered() {
     return new Recovery(arc, lastIndex, lastTerm, complete, members, obstacles, true);
+  }
+
+  /** Returns this result, with the obstacles of an earlier replica if it has some itself. */
+  public Recovery after(Recovery refused) {
+    List<String> all =
+        Stream.concat(refused.obstacles.stream(), obstacles.stream()).distinct().toList();
+    return obstacles.isEmpty()
+        ? this
+        : new Recovery(arc, lastIndex, lastTerm, complete, members, all, recovered);
   }
 
   /** A member of the arc's group, with a description of its replica. */

@@ -43,10 +43,12 @@ public record UnavailableArc(long number, Arc arc, Duration duration, List<Membe
     return voting <= members.size() / 2 && members.stream().anyMatch(Member::isBarred);
   }
 
-  /** Returns the way out for an arc that {@link #isBlocked}, for health reports. */
-  public static String remedy(long arc) {
-    return "restart the nodes that hold the missing replicas; if they are permanently lost, run 'kringle arc recover %016x'"
-        .formatted(arc);
+  /**
+   * Returns the way out for all arcs that are {@linkplain #isBlocked blocked}, for health reports.
+   */
+  public static String remedy() {
+    return "restart the nodes that hold the missing replicas; if their data is permanently lost,"
+        + " run 'kringle arc recover --all'";
   }
 
   /**

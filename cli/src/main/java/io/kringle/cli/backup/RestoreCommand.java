@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.kringle.cli.client.BoundedOperations;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.security.RevokedTokens;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
@@ -185,6 +186,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private void report(BackupSummary summary, boolean wrotePages, BlobBackup blobs) {
     if (wrotePages) {
       node.print(summary, "restored " + summary.text());
+      RevokedTokens.warn();
       if (summary.blobs() == 0) {
         blobs.warnOfAll(
             "was not in the backup; the ring adopts the files in kept blobs/ directories, and"

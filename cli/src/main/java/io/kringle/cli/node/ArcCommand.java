@@ -5,6 +5,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
+import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,5 +52,16 @@ public final class ArcCommand implements Runnable {
         "[0-9A-Fa-f]{1,16}", "NUMBER", "a hexadecimal number from 'status'", number);
     node.singleClient().delete(AdminPaths.SET_ASIDE, number).send();
     node.print(Map.of("discarded", number), "discarded");
+  }
+
+  @Command(
+      name = "dismiss-loss",
+      description = {
+        "Stop reporting that past recoveries may have lost writes.",
+        "It applies to the whole ring. 'kringle status' reports a later recovery again."
+      })
+  void dismissLoss(@Mixin ClientOptions node) {
+    node.client().post(AdminPaths.DISMISS_LOSS).timeout(Duration.ofMinutes(1)).send();
+    node.print(Map.of("dismissed", true), "dismissed");
   }
 }

@@ -7,7 +7,9 @@ import io.kringle.NodeInfo;
 import io.kringle.RingMember;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.security.RevokedTokens;
 import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.LineWrapper;
 import io.kringle.http.model.AdminPaths;
@@ -51,10 +53,17 @@ final class ArcRecoverCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "ARC",
+      arity = "0..1",
       description =
           "The hexadecimal number of the arc (key range), or a gap as FROM..TO, as shown by 'arc"
               + " list'.")
   private String arc = "";
+
+  @Option(
+      names = "--all",
+      description =
+          "Instead of ARC, recover every unavailable arc, each from its best replica on any node.")
+  private boolean all;
 
   @Option(names = "--accept-data-loss", description = "Perform the recovery.")
   private boolean acceptDataLoss;
@@ -66,6 +75,12 @@ final class ArcRecoverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (all != arc.isEmpty()) {
+      throw CommandFailure.usage("name either an ARC from 'arc list' or --all");
+    }
+    if (all) {
+      return recoverAll();
+    }
     if (arc.contains("..")) {
       return recoverGap();
     }
@@ -76,7 +91,30 @@ final class ArcRecoverCommand implements Callable<Integer> {
             .json(new RingJson.RecoveryRequest(acceptDataLoss, acceptIncomplete))
             .read(ArcRecovery.class);
     node.print(recovery, format(recovery));
+    if (recovery.recovered()) {
+      RevokedTokens.warn();
+    }
     return exitCode(recovery.recovered(), recovery.obstacles());
+  }
+
+  private int recoverAll() {
+    List<ArcRecovery> arcs =
+        node.client()
+            .post(AdminPaths.RING_RECOVERY)
+            .json(new RingJson.RecoveryRequest(acceptDataLoss, acceptIncomplete))
+            .noTimeout()
+            .read(RingJson.Recoveries.class)
+            .arcs();
+    String text = arcs.stream().map(ArcRecoverCommand::format).collect(Collectors.joining("\n\n"));
+    node.print(
+        new RingJson.Recoveries(arcs),
+        arcs.isEmpty() ? "no responding node has a replica of an unavailable arc" : text);
+    if (arcs.stream().anyMatch(ArcRecovery::recovered)) {
+      RevokedTokens.warn();
+    }
+    return exitCode(
+        arcs.stream().allMatch(ArcRecovery::recovered),
+        arcs.stream().flatMap(each -> each.obstacles().stream()).toList());
   }
 
   private static int exitCode(boolean isRecovered, List<String> obstacles) {
@@ -106,6 +144,9 @@ final class ArcRecoverCommand implements Callable<Integer> {
             .timeout(Duration.ofMinutes(1))
             .read(GapRecovery.class);
     node.print(gap, format(gap));
+    if (gap.recovered()) {
+      RevokedTokens.warn();
+    }
     return exitCode(gap.recovered(), gap.obstacles());
   }
 

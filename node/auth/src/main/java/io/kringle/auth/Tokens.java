@@ -23,7 +23,7 @@ import java.util.regex.Matcher;
  * key, so it is replicated and expires like any other record. Thread-safe.
  */
 public final class Tokens {
-  static final String KEY_PREFIX = Names.INTERNAL + "tokens/";
+  static final String KEY_PREFIX = Names.TOKENS;
   private static final int PAGE_SIZE = 100;
 
   /** Replaces the record of a revoked {@linkplain InitialTokens initial token}. */

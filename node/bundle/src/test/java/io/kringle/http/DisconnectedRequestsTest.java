@@ -45,7 +45,8 @@ class DisconnectedRequestsTest {
   private static final Map<String, String> EXEMPT =
       Map.of(
           "it is a rare step of an operator",
-          "/v1/(leave|arcs|gaps|collections|moves|backup|set-aside|restore|tokens).*",
+          "/v1/(leave|arcs|gaps|collections|moves|backup|set-aside|restore|tokens).*"
+              + "|/v1/ring/(recover|dismiss-loss)",
           "a simulated ring has no blobs",
           "/v1/blob.*",
           "the node answers it at once",

@@ -157,7 +157,9 @@ class RoutePermissionsTest {
       POST /v1/leave -
       DELETE /v1/leave -
       POST /v1/arcs/{arc}/recover -
+      POST /v1/ring/recover -
       POST /v1/gaps/recover -
+      POST /v1/ring/dismiss-loss -
       DELETE /v1/collections/{id} -
       GET /v1/moves/{node} monitor
       POST /v1/moves/{node} -

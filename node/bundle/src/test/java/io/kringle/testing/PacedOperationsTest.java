@@ -54,7 +54,9 @@ class PacedOperationsTest {
               "Kringle.leaveProgress",
               "Kringle.cancelLeave",
               "Kringle.recover",
+              "Kringle.recoverAll",
               "Kringle.recoverGap",
+              "Kringle.dismissLoss",
               "Kringle.deleteCollection"),
           "it keeps or frees a resource, and must not wait behind other calls",
           List.of(

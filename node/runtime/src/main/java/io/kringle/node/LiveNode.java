@@ -294,6 +294,18 @@ public final class LiveNode implements Kringle {
   }
 
   @Override
+  public KringleFuture<List<ArcRecovery>> recoverAll(RecoveryConsent consent) {
+    return calls
+        .<List<Recovery>>ask(
+            memberOnly.operation(
+                Failure.Kind.INVALID,
+                "recover",
+                (stack, done) -> MembersLayer.of(stack).recovery.start(consent, done)))
+        .onLoop()
+        .thenApply(all -> all.stream().map(NodeInfos::of).toList());
+  }
+
+  @Override
   public KringleFuture<GapRecovery> recoverGap(IdRange gap, RecoveryConsent consent) {
     Objects.requireNonNull(gap, "the gap is null");
     return calls.ask(
@@ -301,6 +313,17 @@ public final class LiveNode implements Kringle {
             Failure.Kind.INVALID,
             "recover",
             (stack, done) -> MembersLayer.of(stack).lostRanges.recover(stack, gap, consent, done)));
+  }
+
+  @Override
+  public KringleFuture<Void> dismissLoss() {
+    KringleFuture<Boolean> dismissed =
+        calls.ask(
+            memberOnly.operation(
+                Failure.Kind.INVALID,
+                "dismiss the loss",
+                (stack, done) -> stack.backups().dismissLoss(done)));
+    return calls.expose(dismissed.onLoop().thenRun(() -> {}));
   }
 
   @Override

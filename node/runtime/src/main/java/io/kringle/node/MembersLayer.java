@@ -73,6 +73,7 @@ final class MembersLayer implements Layer, RingListener {
   private final IdAssigner ids;
   final Listings listings;
   final LostRanges lostRanges;
+  final RingRecovery recovery;
   final Clients clients;
 
   /** Set by {@link #serve}, before the node's first step. */
@@ -95,6 +96,7 @@ final class MembersLayer implements Layer, RingListener {
     clients = new Clients(context);
     listings = new Listings(context.world(), this::list, clients::list);
     lostRanges = new LostRanges(context.world(), this::walk);
+    recovery = new RingRecovery(context.routing(), this::walk);
   }
 
   static MembersLayer of(ProtocolStack stack) {
@@ -135,6 +137,17 @@ final class MembersLayer implements Layer, RingListener {
         NodeMessage.CountHops.class,
         (delivery, request, responder) ->
             responder.reply(new NodeMessage.HopCount(delivery.hops())));
+    routing.onDeliver(
+        NodeMessage.RecoverArc.class,
+        (delivery, request, responder) ->
+            whole.recover(
+                request.arc(),
+                request.consent(),
+                result ->
+                    responder.reply(
+                        result.<Message>fold(
+                            found -> found,
+                            failure -> new NodeMessage.RecoveryFailed(failure.message())))));
     ids.serve(
         (sector, done) ->
             walk(sector, IdAssigner.WALK_TIMEOUT, (list, nodes) -> done.accept(nodes)));

@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import io.kringle.Health;
 import io.kringle.NodeInfo;
+import io.kringle.RecoveryConsent;
 import io.kringle.RingMember;
 import io.kringle.common.Ranges;
 import io.kringle.common.access.Grant;
@@ -258,6 +259,12 @@ sealed interface NodeMessage extends Message {
       Ranges.count("hops", hops);
     }
   }
+
+  /** Asks a member to recover its replica. It replies with the result or {@link RecoveryFailed}. */
+  record RecoverArc(long arc, RecoveryConsent consent) implements NodeMessage {}
+
+  /** Tells why a member could not answer {@link RecoverArc}. */
+  record RecoveryFailed(String reason) implements NodeMessage {}
 
   /** Asks the member with this id for a {@link MoveReply}. */
   record MoveQuery(Id node) implements NodeMessage {}

@@ -4,6 +4,7 @@ import io.kringle.codec.WireMessages;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.Features;
 import io.kringle.node.tokens.TokenMessage;
+import io.kringle.replication.Recovery;
 import io.kringle.replication.protocol.ReplicationWireNumbers;
 import io.kringle.ring.Schema;
 import io.kringle.ring.membership.RingWireNumbers;
@@ -40,6 +41,10 @@ public final class Schemas {
         .addCarried(281, NodeMessage.MoveRequest.class)
         .addCarried(282, NodeMessage.MoveReply.class)
         .add(283, MoveService.Status.class)
+        .addCarried(284, NodeMessage.RecoverArc.class)
+        .addCarried(285, NodeMessage.RecoveryFailed.class)
+        .addCarried(286, Recovery.class)
+        .add(289, Recovery.Member.class)
         .allowFromClients(NodeMessage.DescribeNode.class, NodeMessage.DescribeNode::requirement)
         .allowFromAllClients(NodeMessage.CountHops.class);
     TokenMessage.register(schema);

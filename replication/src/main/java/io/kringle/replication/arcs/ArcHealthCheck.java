@@ -147,7 +147,7 @@ public final class ArcHealthCheck {
       problems.add(
           "no majority: only %d of the %d replicas are alive".formatted(live, now.voters().size()));
       if (now.voters().stream().anyMatch(availability::isBarred)) {
-        problems.add(UnavailableArc.remedy(group.replica.arc));
+        problems.add(UnavailableArc.remedy());
       }
     } else if (!availability.isLed()) {
       isServed = group.replica.isBroken();

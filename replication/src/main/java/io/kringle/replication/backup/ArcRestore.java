@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 
 /**
  * Restores a backup into a key range (arc) at its Raft leader: closes the range to clients, writes
- * rows, and opens it again.
+ * rows, and opens it again. It also dismisses the possible loss that a recovery leaves behind.
  */
 public final class ArcRestore {
   /** The maximum number of requests whose entries are not applied yet. */
@@ -112,6 +112,21 @@ public final class ArcRestore {
         () ->
             new BackupMessage.StepTaken(
                 replica.range(), hasMark(new RestoreMark(request.plan(), true)), isPartial),
+        done);
+  }
+
+  /** Dismisses the named loss if the arc has it, and replies once that is committed. */
+  void dismissLoss(BackupMessage.DismissLoss request, Consumer<ClientMessage.Reply> done) {
+    if (!isReady(done)) {
+      return;
+    }
+    ArcMarks marks = leader.overlay.marks();
+    if (request.loss() != 0 && request.loss() == marks.possibleLoss()) {
+      leader.overlay.reserve(0);
+      leader.overlay.mark(marks.withLossDismissed());
+    }
+    replyWhenApplied(
+        () -> new BackupMessage.RemainingLoss(replica.range(), replica.marks().possibleLoss()),
         done);
   }
 

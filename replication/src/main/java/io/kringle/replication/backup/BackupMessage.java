@@ -4,6 +4,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
 import io.kringle.replication.Epochs;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RestoreMark;
 import io.kringle.replication.messages.stored.StorageKeys;
@@ -21,7 +22,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A request to a Raft leader during a backup or restore, or its reply. All are idempotent. */
+/**
+ * A request to a Raft leader during a backup, restore or recovery, or its reply. All are
+ * idempotent.
+ */
 public sealed interface BackupMessage extends ClientMessage {
 
   /** A stored value under its storage key. */
@@ -61,7 +65,7 @@ public sealed interface BackupMessage extends ClientMessage {
       List<Row> existing = new ArrayList<>();
       for (Row row : rows) {
         if (row.value() instanceof StoredState stored) {
-          StoredState state = stored.asOf(now, 0);
+          StoredState state = stored.asOf(now, 0, ArcMarks.NONE);
           if (state.isIndexed() || state.isPinned()) {
             existing.add(new Row(row.key(), state));
           } else {
@@ -162,6 +166,17 @@ public sealed interface BackupMessage extends ClientMessage {
     }
   }
 
+  /**
+   * Dismisses a possible loss in the arc of an id. It names the loss, so that a late copy of the
+   * request cannot hide a later one.
+   *
+   * @param loss an {@link ArcMarks#possibleLoss}; 0 only asks for it
+   */
+  record DismissLoss(Id at, long loss) implements BackupMessage, SentOnce {}
+
+  /** The possible loss that {@code range} has after a {@link DismissLoss}; 0: none. */
+  record RemainingLoss(Arc range, long loss) implements BackupMessage, Reply {}
+
   /** Rejects a request without effect. */
   record Declined(Failure.Kind kind, String reason) implements BackupMessage, Reply {}
 
@@ -171,6 +186,8 @@ public sealed interface BackupMessage extends ClientMessage {
         .addCarried(180, CreateEmpty.class)
         .addCarried(322, SetAsideReplica.class)
         .addCarried(324, Declined.class)
+        .addCarried(328, DismissLoss.class)
+        .addCarried(329, RemainingLoss.class)
         .add(330, Row.class)
         .add(331, Bookmark.class)
         .addCarried(332, Content.class)

@@ -1,6 +1,7 @@
 package io.kringle.replication.backup;
 
 import io.kringle.replication.Reads;
+import io.kringle.replication.backup.BackupMessage.DismissLoss;
 import io.kringle.replication.backup.BackupMessage.SnapshotLost;
 import io.kringle.replication.backup.BackupMessage.TakeStep;
 import io.kringle.replication.backup.BackupMessage.WriteRows;
@@ -30,6 +31,11 @@ public final class BackupServer {
     server.groups.subjects.addDuty(leader -> new BackupLeader(leader, handlers));
     server.onLeader(TakeStep.class, TakeStep::at, BackupLeader.class, BackupLeader::restoreStep);
     server.onLeader(WriteRows.class, WriteRows::at, BackupLeader.class, BackupLeader::restoreRows);
+    server.onLeader(
+        DismissLoss.class,
+        DismissLoss::at,
+        BackupLeader.class,
+        (here, request, reply) -> here.restore.dismissLoss(request, reply));
     server.on(BackupMessage.ReadPage.class, this::readPage);
     server.onLeader(
         Pause.class, pause -> pause.range().from(), BackupLeader.class, BackupLeader::pause);

@@ -82,7 +82,7 @@ public record EmptyArcs(ReplicationContext node, RaftGroups groups) {
     Configuration alone =
         new Configuration(
             range.from(), range.to(), first, List.of(node.self()), List.of(), Optional.of(fence));
-    ArcMarks marks = new ArcMarks(0, epochs.version(), Optional.empty(), epochs, false);
+    ArcMarks marks = ArcMarks.startingAt(epochs);
 
     LOG.warn("Declaring the key range {} empty, because it has lost all its replicas", range);
     node.dataReplaced(range);

@@ -10,6 +10,7 @@ import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.Overlay;
 import io.kringle.replication.arcs.leader.Proposals;
 import io.kringle.replication.backup.BackupMessage.Row;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.CollectionClock;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
@@ -58,7 +59,13 @@ record RestoredRows(ArcLeader leader, CollectionHandlers handlers) {
               record.maxBytes(
                   restored.value().map(Bytes::size).orElse(0) + restored.attachedBytes()));
       long mergedFrom = request.isMerge() ? ((StoredState) row.value()).version() : 0;
-      record.replace(record.state().replacedBy(index, restored, mergedFrom, overlay.marks()));
+      StoredState next = record.state().replacedBy(index, restored, mergedFrom, overlay.marks());
+      record.replace(next);
+      // A recovery skips only the epochs that the marks know of.
+      ArcMarks marks = overlay.marks().reaching(next.version());
+      if (request.isMerge() && !marks.equals(overlay.marks())) {
+        overlay.mark(marks);
+      }
     } else if (value instanceof Stored.CollectionItem item) {
       String key = StorageKeys.keyOnCollection(row.key()).orElseThrow();
       ArcCollections.put(overlay, id, new Change(List.of(new Item(key, item.value())), List.of()));

@@ -128,6 +128,30 @@ public record RingBackups(OperationClient client, SetAsideReplicas kept) impleme
   }
 
   @Override
+  public void dismissLoss(Consumer<Result<Boolean>> done) {
+    ArcWalk.<Boolean>overRing(
+        client,
+        (rest, visited) -> dismiss(rest.from(), 0, visited),
+        result -> done.accept(result.map(arcs -> arcs.stream().anyMatch(ArcWalk.Piece::value))));
+  }
+
+  /** Without a loss to dismiss, it first asks the leader for that of its arc. */
+  private void dismiss(Id at, long loss, Consumer<Result<ArcWalk.Piece<Boolean>>> done) {
+    ask(
+        at,
+        new BackupMessage.DismissLoss(at, loss),
+        BackupMessage.RemainingLoss.class,
+        done,
+        remaining -> {
+          if (loss == 0 && remaining.loss() != 0) {
+            dismiss(at, remaining.loss(), done);
+          } else {
+            done.accept(Result.ok(new ArcWalk.Piece<>(remaining.range(), loss != 0)));
+          }
+        });
+  }
+
+  @Override
   public Map<Long, Arc> setAside() {
     return kept.ranges();
   }

@@ -409,6 +409,13 @@ public final class Replication {
     return groups.all().stream().flatMap(group -> group.availability.report().stream()).toList();
   }
 
+  /** Returns how many arcs this node leads whose recovery may have lost writes, until dismissed. */
+  public long arcsWithPossibleLoss() {
+    return groups.all().stream()
+        .filter(group -> group.replica.isLeader() && group.replica.marks().possibleLoss() != 0)
+        .count();
+  }
+
   /** Returns the health of each arc kept here, without reading any records. */
   public List<ArcHealth> arcHealth() {
     return groups.all().stream().map(ArcHealthCheck::of).toList();

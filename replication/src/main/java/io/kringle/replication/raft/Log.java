@@ -55,6 +55,7 @@ public final class Log {
   private static final class Slot {
     private final long term;
     private final Bytes bytes;
+    private final boolean requiresSync;
 
     /** Null once applied: it is rarely needed then, and would survive young collections. */
     private @Nullable Entry entry;
@@ -62,6 +63,7 @@ public final class Log {
     Slot(Entry entry, Bytes bytes) {
       this.term = entry.term();
       this.bytes = bytes;
+      this.requiresSync = entry.requiresSync();
       this.entry = entry;
     }
   }
@@ -296,7 +298,11 @@ public final class Log {
     storedFirst = base + 1;
     remove(batch, Math.max(saved + 1, storedFirst), storedLast);
     for (long index = saved + 1; index <= last(); index++) {
-      batch.putLog(arc, index, slot(index).bytes);
+      Slot slot = slot(index);
+      batch.putLog(arc, index, slot.bytes);
+      if (slot.requiresSync) {
+        batch.requireSync();
+      }
     }
     saved = last();
     storedLast = last();

@@ -10,6 +10,7 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Dropped;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.LargeRecord;
@@ -113,7 +114,8 @@ public record ProposedRecord(
 
   /** Returns the outcome that a write has at the arc's time {@code now}. */
   public WriteOutcome evaluate(Write write, long now) {
-    return state.asOf(now, 0).evaluate(write, leader.overlay.marks());
+    ArcMarks marks = leader.overlay.marks();
+    return state.asOf(now, 0, marks).evaluate(write, marks);
   }
 
   /**
@@ -125,7 +127,7 @@ public record ProposedRecord(
     long index = leader.overlay.lastIndex();
     replace(
         state
-            .asOf(now, index)
+            .asOf(now, index, leader.overlay.marks())
             .after(index, now, request.op(), request.endedBefore(), write, outcome));
     return state.attachedBytes()
         + OPERATION_BYTES * state.done().size()
@@ -138,7 +140,7 @@ public record ProposedRecord(
   /** Proposes a tombstone if the record has expired. */
   void expire(long now) {
     if (state.isExpired(now)) {
-      replace(state.asOf(now, leader.overlay.reserve(bytes(state))));
+      replace(state.asOf(now, leader.overlay.reserve(bytes(state)), leader.overlay.marks()));
     }
   }
 

@@ -7,6 +7,7 @@ import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RowChange;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
@@ -162,7 +163,9 @@ final class RecordChanges {
     boolean mayMiss = !request.exact() && after > 0 && after < replica.marks().purgedIndex();
     boolean isUnplaced = after == WatchRequest.FROM_NOW && request.lagMillis() > 0;
     // An index from the future stems from a log that a forced recovery has discarded.
-    if (mayMiss || isUnplaced || after > replica.applied()) {
+    boolean isLost =
+        after > replica.applied() || precedesRecovery(after) || precedesRecovery(request.target());
+    if (mayMiss || isUnplaced || isLost) {
       return Optional.of(reply(arc, 0, false, true, List.of()));
     }
     if (after == WatchRequest.FROM_NOW) {
@@ -177,6 +180,12 @@ final class RecordChanges {
     // The index has no tombstones, which only the first state can do without.
     boolean isCached = request.target() == 0 && after >= since;
     return isCached ? recentChanges(arc, request) : walkByKey(arc, request);
+  }
+
+  /** Whether a watcher at this index may have received changes that a recovery has undone. */
+  private boolean precedesRecovery(long index) {
+    Optional<RecoveryFence> fence = replica.configuration().fence();
+    return index > 0 && fence.isPresent() && index < fence.get().generation();
   }
 
   private static WatchReply reply(

@@ -45,6 +45,7 @@ public final class Disk {
   private Optional<Tables> opened = Optional.empty();
   private long reads;
   private long rows;
+  private long requiredSyncs;
 
   /** How long a batch takes to become durable from now on. */
   public void flushesIn(Duration time) {
@@ -141,6 +142,13 @@ public final class Disk {
     return opened.orElseThrow().keyWrites;
   }
 
+  /** Returns how many batches have required a sync since the last call. */
+  long takeRequiredSyncs() {
+    long count = requiredSyncs;
+    requiredSyncs = 0;
+    return count;
+  }
+
   /** The key index, without its marker. */
   public List<String> keys() {
     return opened.orElseThrow().keys.stream().filter(key -> !StorageKeys.isReserved(key)).toList();
@@ -184,15 +192,17 @@ public final class Disk {
 
   private static final class Changes implements ArcStorage.Batch {
     private final List<Consumer<Tables>> changes = new ArrayList<>();
+    private boolean requiresSync;
 
     void apply(Tables tables) {
       tables.sequence++;
       changes.forEach(change -> change.accept(tables));
     }
 
-    /** Every batch of this disk is synced. */
     @Override
-    public void requireSync() {}
+    public void requireSync() {
+      requiresSync = true;
+    }
 
     @Override
     public void putMeta(long arc, Bytes meta) {
@@ -277,6 +287,7 @@ public final class Disk {
       }
       Changes ours = (Changes) batch;
       ours.apply(tables);
+      requiredSyncs += ours.requiresSync ? 1 : 0;
       unflushed.add(ours);
       world.after(
           flushTime,

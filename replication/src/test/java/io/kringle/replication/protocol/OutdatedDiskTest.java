@@ -138,7 +138,7 @@ class OutdatedDiskTest {
                 assertThat(arc.health().problems())
                     .contains(
                         cluster.node(1).peer.id().brief() + " " + UnavailableArc.BARRED,
-                        UnavailableArc.remedy(arc.number())));
+                        UnavailableArc.remedy()));
     if (at == 1) {
       // The better replica would make the old copy refuse.
       cluster.node(0).kill();

@@ -18,6 +18,7 @@ import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.spi.RestorePlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,9 @@ import org.junit.jupiter.api.Test;
 class RecoveryTest {
   private static final Duration SETTLING = Duration.ofSeconds(60);
   private static final int RECORDS = 20;
+
+  /** The first version that a key gets after a recovery. */
+  private static final long NEXT_VERSION = RestorePlan.nextEpoch(0) + 1;
 
   private final Cluster cluster = new Cluster(1);
 
@@ -88,12 +92,13 @@ class RecoveryTest {
 
     assertThat(last.replication.stats().recovered()).isPositive();
     expectFilled(last);
-    assertThat(last.put("key 1", "after")).isEqualTo(Result.ok(new WriteOutcome.Written(2, false)));
+    assertThat(last.put("key 1", "after"))
+        .isEqualTo(Result.ok(new WriteOutcome.Written(NEXT_VERSION, false)));
     cluster.add();
     cluster.add();
     settle();
     assertThat(cluster.node(3).get("key 1"))
-        .isEqualTo(Result.ok(new Versioned(2, Optional.of(Bytes.utf8("after")))));
+        .isEqualTo(Result.ok(new Versioned(NEXT_VERSION, Optional.of(Bytes.utf8("after")))));
     assertThat(cluster.leaders())
         .allMatch(leader -> leader.replica.configuration().voters().size() == 3);
   }
@@ -274,7 +279,7 @@ class RecoveryTest {
     settle();
     for (Cluster.Node node : cluster.live()) {
       assertThat(node.get("key 1"))
-          .isEqualTo(Result.ok(new Versioned(2, Optional.of(Bytes.utf8("after")))));
+          .isEqualTo(Result.ok(new Versioned(NEXT_VERSION, Optional.of(Bytes.utf8("after")))));
     }
     assertThat(cluster.leaders())
         .allMatch(leader -> RecoveryFence.lineage(leader.replica.generation()) > 0);
@@ -320,7 +325,7 @@ class RecoveryTest {
     settle();
     for (Cluster.Node node : cluster.live()) {
       assertThat(node.get("key 1"))
-          .isEqualTo(Result.ok(new Versioned(2, Optional.of(Bytes.utf8("after")))));
+          .isEqualTo(Result.ok(new Versioned(NEXT_VERSION, Optional.of(Bytes.utf8("after")))));
       assertThat(node.get("key 2"))
           .isEqualTo(Result.ok(new Versioned(1, Optional.of(Bytes.utf8("value 2")))));
     }

@@ -48,7 +48,14 @@ public final class Forgery {
     if (codec.decode(encoded.array()) instanceof Entry.Rows entry && entry.marks().isPresent()) {
       ArcMarks marks = entry.marks().get();
       ArcMarks forgetful =
-          new ArcMarks(0, 0, marks.restore(), marks.reserved(), marks.hasTransactions());
+          new ArcMarks(
+              0,
+              0,
+              marks.restore(),
+              marks.reserved(),
+              marks.hasTransactions(),
+              marks.versionBase(),
+              marks.possibleLoss());
       return Bytes.of(
           codec.encode(
               new Entry.Rows(

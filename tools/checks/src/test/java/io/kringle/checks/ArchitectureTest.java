@@ -125,7 +125,7 @@ final class ArchitectureTest {
 
   /** The members of shared types that concern one subject. */
   private static final String MEMBERS_OF_SUBJECTS =
-      ".*[.](ArcMarks[.](?!isClosed|WHY_CLOSED|recoveries|epochs|mergedWith)"
+      ".*[.](ArcMarks[.](?!isClosed|WHY_CLOSED|recoveries|epochs|possibleLoss|mergedWith|recovered)"
           + "|ReplicationConfig[.]tombstoneAge).*";
 
   private static final ArchRule THE_CORE_KNOWS_NO_SUBJECT =

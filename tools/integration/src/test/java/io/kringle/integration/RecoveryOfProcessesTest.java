@@ -107,13 +107,10 @@ class RecoveryOfProcessesTest {
       assertThat(list.out().replaceAll("\\s+", " "))
           .contains(some, "unavailable: ", "no majority: only 1 of the 3 replicas are alive");
 
-      for (String arc : arcs(last, "unavailable")) {
-        assertThat(
-                Web.json(last.post("/v1/arcs/" + arc + "/recover", "{\"acceptDataLoss\": true}"))
-                    .path("recovered")
-                    .asBoolean())
-            .isTrue();
-      }
+      Processes.Ended all =
+          processes.run("arc", "recover", "--all", "--accept-data-loss", "--node", last.base());
+      assertThat(all.exit()).as(all.out() + all.err()).isZero();
+      assertThat(all.err()).contains("revoked tokens may have come back");
       await(() -> last.get("/v1/kv/key-1").statusCode() == 200);
       expectAll(last);
       assertThat(last.get("/metrics").body()).contains("kringle_replication_recovered_total");
@@ -123,7 +120,13 @@ class RecoveryOfProcessesTest {
       processes.start("c", "--listen", c.listen());
       await(() -> isWhole(last));
       expectAll(new Web(again));
-      assertThat(Web.tag(new Web(again).get("/v1/kv/key-0"))).isEqualTo("\"2\"");
+
+      assertThat(processes.run("status", "--node", last.base()).out()).contains("[possible-loss]");
+      assertThat(processes.run("arc", "dismiss-loss", "--node", last.base()).exit()).isZero();
+      assertThat(processes.run("status", "--node", last.base()).out())
+          .doesNotContain("[possible-loss]");
+      assertThat(Web.tag(new Web(again).get("/v1/kv/key-0")))
+          .isEqualTo("\"" + ((1L << 40) + 1) + "\"");
     }
   }
 }

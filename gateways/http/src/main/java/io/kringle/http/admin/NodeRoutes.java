@@ -116,6 +116,19 @@ public final class NodeRoutes implements RouteProvider {
                     request.readJson(
                         RingJson.RecoveryRequest.class, asked -> recover(request, arc, asked))),
         post(
+                "recoverAllArcs",
+                AdminPaths.RING_RECOVERY,
+                ADMIN,
+                "[recovers](#recovery) all unavailable arcs")
+            .longRunning()
+            .statuses(200, 413, 415)
+            .accepts(RingJson.RecoveryRequest.class)
+            .returns(RingJson.Recoveries.class)
+            .to(
+                request ->
+                    request.readJson(
+                        RingJson.RecoveryRequest.class, asked -> recoverAll(request, asked))),
+        post(
                 "recoverGap",
                 AdminPaths.GAP_RECOVERY,
                 ADMIN,
@@ -127,6 +140,14 @@ public final class NodeRoutes implements RouteProvider {
             .to(
                 request ->
                     request.readJson(RingJson.GapRequest.class, gap -> recoverGap(request, gap))),
+        post(
+                "dismissLoss",
+                AdminPaths.DISMISS_LOSS,
+                ADMIN,
+                "dismisses a [possible loss](troubleshooting.md#possible-loss)")
+            .longRunning()
+            .statuses(204)
+            .to(request -> noContent(request.node().dismissLoss())),
         delete(
                 "deleteCollection",
                 AdminPaths.COLLECTION,
@@ -239,13 +260,25 @@ public final class NodeRoutes implements RouteProvider {
             () -> badRequest("timeout must be a positive duration, " + DurationText.EXAMPLES));
   }
 
-  private static CompletionStage<Response> recover(
-      Request request, String arc, RingJson.RecoveryRequest asked) {
+  private static RecoveryConsent consent(RingJson.RecoveryRequest asked) {
     RecoveryConsent loss =
         asked.acceptIncomplete() ? RecoveryConsent.LOSE_RECORDS : RecoveryConsent.LOSE_WRITES;
+    return asked.acceptDataLoss() ? loss : RecoveryConsent.DRY_RUN;
+  }
+
+  private static CompletionStage<Response> recoverAll(
+      Request request, RingJson.RecoveryRequest asked) {
     return request
         .node()
-        .recover(arc, asked.acceptDataLoss() ? loss : RecoveryConsent.DRY_RUN)
+        .recoverAll(consent(asked))
+        .thenApply(arcs -> json(200, new RingJson.Recoveries(arcs)));
+  }
+
+  private static CompletionStage<Response> recover(
+      Request request, String arc, RingJson.RecoveryRequest asked) {
+    return request
+        .node()
+        .recover(arc, consent(asked))
         .thenApply(
             result ->
                 result.recovered() || !asked.acceptDataLoss()

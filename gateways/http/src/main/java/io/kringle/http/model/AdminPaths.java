@@ -11,7 +11,9 @@ public final class AdminPaths {
   public static final String LEAVE = "/v1/leave";
   public static final String MOVE = "/v1/moves/{node}";
   public static final String ARC_RECOVERY = "/v1/arcs/{arc}/recover";
+  public static final String RING_RECOVERY = "/v1/ring/recover";
   public static final String GAP_RECOVERY = "/v1/gaps/recover";
+  public static final String DISMISS_LOSS = "/v1/ring/dismiss-loss";
   public static final String COLLECTION = "/v1/collections/{id}";
   public static final String SET_ASIDE = "/v1/set-aside/{number}";
   public static final String BACKUP = "/v1/backup";

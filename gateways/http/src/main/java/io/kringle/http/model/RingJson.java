@@ -1,6 +1,7 @@
 package io.kringle.http.model;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.kringle.ArcRecovery;
 import io.kringle.IdRange;
 import io.kringle.MemberPage;
 import io.kringle.NodeInfo;
@@ -44,6 +45,9 @@ public final class RingJson {
 
   /** The request of {@code POST /v1/arcs/{arc}/recover}. */
   public record RecoveryRequest(boolean acceptDataLoss, boolean acceptIncomplete) {}
+
+  /** The response of {@code POST /v1/ring/recover}, which takes a {@link RecoveryRequest}. */
+  public record Recoveries(List<ArcRecovery> arcs) {}
 
   /** The request of {@code POST /v1/gaps/recover}. */
   public record GapRequest(

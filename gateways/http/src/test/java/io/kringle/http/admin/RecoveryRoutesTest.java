@@ -87,6 +87,25 @@ final class RecoveryRoutesTest {
   }
 
   @Test
+  void allArcsAreRecoveredWithTheGivenConsent() {
+    gateway.node.returns(
+        "recoverAll", List.of(new ArcRecovery(ARC, 4, 2, true, List.of(), List.of(), true)));
+
+    Reply reply = gateway.send("POST /v1/ring/recover", "{'acceptDataLoss':true}");
+
+    assertThat(gateway.node.calls()).containsExactly("recoverAll[LOSE_WRITES]");
+    assertThat(reply.json().at("/arcs/0/recovered").asBoolean()).isTrue();
+  }
+
+  @Test
+  void aPossibleLossIsDismissed() {
+    gateway.node.returns("dismissLoss", null);
+
+    assertThat(gateway.send("POST /v1/ring/dismiss-loss", "").status()).isEqualTo(204);
+    assertThat(gateway.node.calls()).singleElement().asString().startsWith("dismissLoss");
+  }
+
+  @Test
   void aMoveNeedsATargetAndAPositiveTimeout() {
     Stub<MoveService> moves = new Stub<>(MoveService.class);
     moves.returns(

@@ -195,6 +195,8 @@ class ApplicationThreadsTest {
     finish(member.health());
     attempt(member.recover("0", RecoveryConsent.DRY_RUN));
     attempt(member.deleteCollection(member.id()));
+    attempt(member.dismissLoss());
+    attempt(member.recoverAll(RecoveryConsent.DRY_RUN));
     attempt(member.startLeave(false, TIME));
     attempt(member.leave(false, TIME));
     finish(member.leaveProgress());

@@ -49,7 +49,8 @@ class PermissionMatrixTest {
       Kringle.id Kringle.endpoint Kringle.httpEndpoint Kringle.clock Kringle.describe
       Kringle.health Kringle.metrics Kringle.meters Kringle.ended Kringle.stop Kringle.close
       Kringle.leave Kringle.startLeave Kringle.leaveProgress Kringle.cancelLeave
-      Kringle.recover Kringle.recoverGap Kringle.deleteCollection
+      Kringle.recover Kringle.recoverAll Kringle.recoverGap
+      Kringle.dismissLoss Kringle.deleteCollection
       KringleMembers.self KringleRing.idOf KringleRing.arc KringleRing.listen
       KringleStore.onLoop KringleStore.map KringleMap.name
       KringleTopics.onLoop KringleTopics.deadLetterTopic KringleTopic.decode

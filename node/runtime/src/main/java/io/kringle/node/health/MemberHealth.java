@@ -35,6 +35,12 @@ public final class MemberHealth extends HealthCheck implements RingListener {
   /** The size of the smallest group that keeps a majority without one of its voters. */
   private static final int MIN_VOTERS = 3;
 
+  /** Names no arc, so that the status of the ring can merge the lines of all leaders. */
+  private static final String POSSIBLE_LOSS =
+      "acknowledged writes may have been lost, because arcs were recovered without all their data."
+          + " Unless a power failure alone caused that, revoked tokens may have come back. Check"
+          + " your data and 'kringle token list', and then run 'kringle arc dismiss-loss'";
+
   private final Ring ring;
   private final Replication replication;
   private final RememberedPeers remembered;
@@ -130,6 +136,9 @@ public final class MemberHealth extends HealthCheck implements RingListener {
         .backups()
         .setAside()
         .forEach((number, range) -> report.action(Finding.DATA_SET_ASIDE, setAside(number, range)));
+    if (replication.arcsWithPossibleLoss() > 0) {
+      report.action(Finding.POSSIBLE_LOSS, POSSIBLE_LOSS);
+    }
     if (replication.stats().restoring() > 0) {
       // Not a reason to be unready: the restore itself must reach the node.
       report.warning(
@@ -209,7 +218,7 @@ public final class MemberHealth extends HealthCheck implements RingListener {
             arc.arc().to().brief(),
             arc.duration().toSeconds(),
             arc.members().stream().map(this::line).collect(Collectors.joining(", ")),
-            arc.isBlocked() ? "; " + UnavailableArc.remedy(arc.number()) : "");
+            arc.isBlocked() ? "; " + UnavailableArc.remedy() : "");
   }
 
   /** A replica is not merely unreachable if a live node has taken its address. */

@@ -125,6 +125,7 @@ public final class StackMetrics {
   }
 
   private static void addArcs(Replication replication, MetricsSnapshot metrics) {
+    metrics.gauge("replication.possible.loss", (double) replication.arcsWithPossibleLoss());
     List<UnavailableArc> unserved = replication.unavailableArcs();
     Duration longest =
         unserved.stream()

@@ -121,6 +121,10 @@ final class MemberHealthTest {
     }
     ring.run(10);
     assertThat(health(ring, 0).isReady()).isTrue();
+    assertThat(health(ring, 0).actions()).singleElement().asString().endsWith("[possible-loss]");
+
+    ring.get(node.dismissLoss());
+    assertThat(health(ring, 0).actions()).isEmpty();
   }
 
   @Test

@@ -8,7 +8,8 @@ import java.util.Optional;
 /**
  * The facts that the kinds of data store about a whole key range (arc), beside its rows. Raft
  * carries them through splits, merges and snapshots. It asks only {@link #isClosed}, {@link
- * #recoveries} and {@link #epochs}, and combines them by {@link #mergedWith}.
+ * #recoveries}, {@link #epochs} and {@link #possibleLoss}, and changes them by {@link #mergedWith}
+ * and {@link #recovered}.
  *
  * <p>The first two components are a watermark over the deleted keys whose deletion markers
  * (tombstones) have been purged. So no version is reused, and a retried write that may have been
@@ -17,22 +18,33 @@ import java.util.Optional;
  * @param purgedIndex the highest log index that any of those keys remembered
  * @param purgedVersion the highest version that any of them had
  * @param restore the arc's restore from a backup, which skips versions too
- * @param reserved the epochs of the latest range that was declared empty, in case it is lost again
+ * @param reserved epochs that are in use beyond the arc's own: those of the latest range that was
+ *     declared empty, in case it is lost again, and those of records merged from a backup
  * @param hasTransactions whether a transaction has ever tried to write a record of the arc, or a
  *     write has had an attachment; backups then need a cut
+ * @param versionBase exceeds every version from before the latest recovery; 0 without a recovery
+ * @param possibleLoss the first generation after the latest recovery, until an operator dismisses
+ *     that it may have lost writes; otherwise 0
  */
 public record ArcMarks(
     long purgedIndex,
     long purgedVersion,
     Optional<RestoreMark> restore,
     Epochs reserved,
-    boolean hasTransactions)
+    boolean hasTransactions,
+    long versionBase,
+    long possibleLoss)
     implements Message {
   /** The marks of a new arc. */
-  public static final ArcMarks NONE = new ArcMarks(0, 0, Optional.empty(), Epochs.NONE, false);
+  public static final ArcMarks NONE = startingAt(Epochs.NONE);
 
   /** Tells an operator why an arc {@link #isClosed}. */
   public static final String WHY_CLOSED = "closed until the restore from a backup is finished";
+
+  /** Returns the marks of an empty arc whose versions and fencing tokens exceed these epochs. */
+  public static ArcMarks startingAt(Epochs epochs) {
+    return new ArcMarks(0, epochs.version(), Optional.empty(), epochs, false, 0, 0);
+  }
 
   /** Returns the marks after a tombstone is purged. */
   public ArcMarks raisedBy(long index, long version) {
@@ -41,16 +53,47 @@ public record ArcMarks(
         Math.max(purgedVersion, version),
         restore,
         reserved,
-        hasTransactions);
+        hasTransactions,
+        versionBase,
+        possibleLoss);
   }
 
   public ArcMarks withTransactions() {
-    return new ArcMarks(purgedIndex, purgedVersion, restore, reserved, true);
+    return new ArcMarks(
+        purgedIndex, purgedVersion, restore, reserved, true, versionBase, possibleLoss);
+  }
+
+  /**
+   * Returns the marks after a recovery that starts a lineage at this generation. The lost writes
+   * are unknown, so versions continue in the epoch after the highest that the arc knows of. That
+   * includes an unfinished restore, because its last step may be among the lost writes.
+   */
+  public ArcMarks recovered(long generation) {
+    long restored = restore.map(mark -> mark.plan().versionBase()).orElse(0L);
+    long base = RestorePlan.nextEpoch(Math.max(epochs(0).version(), restored));
+    return new ArcMarks(
+        purgedIndex, purgedVersion, restore, reserved, hasTransactions, base, generation);
+  }
+
+  /** Returns the marks without a {@link #possibleLoss}. */
+  public ArcMarks withLossDismissed() {
+    return new ArcMarks(
+        purgedIndex, purgedVersion, restore, reserved, hasTransactions, versionBase, 0);
+  }
+
+  /** Returns the marks after a record has got a version that may lie in a later epoch. */
+  public ArcMarks reaching(long version) {
+    if (version < RestorePlan.nextEpoch(epochs(0).version())) {
+      return this;
+    }
+    Epochs reached = reserved.max(new Epochs(version, 0));
+    return new ArcMarks(
+        purgedIndex, purgedVersion, restore, reached, hasTransactions, versionBase, possibleLoss);
   }
 
   /** Returns the version that the next write of a key follows; {@code stored} is 0 if absent. */
   public long lastVersion(long stored) {
-    long last = stored == 0 ? purgedVersion : stored;
+    long last = Math.max(stored == 0 ? purgedVersion : stored, versionBase);
     return restore.isPresent() && restore.get().isFinished()
         ? Math.max(last, restore.get().plan().versionBase())
         : last;
@@ -88,7 +131,9 @@ public record ArcMarks(
         purgedVersion,
         next,
         step == RestoreMark.Step.RESERVE ? reserved.max(planned) : reserved,
-        hasTransactions);
+        hasTransactions,
+        versionBase,
+        possibleLoss);
   }
 
   /** Returns the marks of two merged arcs, with the restore of the one that is further on. */
@@ -98,6 +143,8 @@ public record ArcMarks(
         Math.max(purgedVersion, other.purgedVersion),
         restore.filter(RestoreMark::isFinished).or(() -> other.restore).or(() -> restore),
         reserved.max(other.reserved),
-        hasTransactions || other.hasTransactions);
+        hasTransactions || other.hasTransactions,
+        Math.max(versionBase, other.versionBase),
+        Math.max(possibleLoss, other.possibleLoss));
   }
 }

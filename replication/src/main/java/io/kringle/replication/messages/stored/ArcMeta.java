@@ -40,10 +40,12 @@ public record ArcMeta(
 
   /**
    * Returns the metadata after a forced recovery. Indexes and terms start at the new lineage, so
-   * that they differ from anything that other members commit.
+   * that they differ from anything that other members commit. Record versions skip those that may
+   * have been lost, and the marks report a possible loss.
    */
   public ArcMeta recovered(Configuration alone) {
-    return withEmptyLog(alone, alone.generation(), alone.generation(), false, splits, marks, time);
+    long first = alone.generation();
+    return withEmptyLog(alone, first, first, false, splits, marks.recovered(first), time);
   }
 
   /** Returns the metadata of an empty replica that waits for a snapshot. */

@@ -1,5 +1,6 @@
 package io.kringle.replication.messages.stored;
 
+import io.kringle.Names;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -28,6 +29,11 @@ public sealed interface Entry extends Message {
 
   /** Returns whether the entry adds, changes or removes data. */
   default boolean changesRecords() {
+    return false;
+  }
+
+  /** Returns whether every member syncs the entry to its disk, whatever its durability. */
+  default boolean requiresSync() {
     return false;
   }
 
@@ -68,6 +74,17 @@ public sealed interface Entry extends Message {
     @Override
     public boolean changesRecords() {
       return !rows.isEmpty() || !groups.isEmpty();
+    }
+
+    /** A power failure must not bring a revoked access token back. */
+    @Override
+    public boolean requiresSync() {
+      for (int i = 0; i < rows.size(); i++) {
+        if (rows.get(i).key().startsWith(Names.TOKENS)) {
+          return true;
+        }
+      }
+      return false;
     }
   }
 

@@ -164,10 +164,10 @@ public record StoredState(
   }
 
   /** Returns the state at this time. Expiry deletes the value, and increments the version. */
-  public StoredState asOf(long now, long entryIndex) {
+  public StoredState asOf(long now, long entryIndex, ArcMarks marks) {
     return isExpired(now)
         ? touched(entryIndex, now, done, forgotten, fence)
-            .next(after(version), Optional.empty(), NEVER, Optional.empty())
+            .next(after(marks.lastVersion(version)), Optional.empty(), NEVER, Optional.empty())
         : this;
   }
 

@@ -44,7 +44,7 @@ final class ExtremeWritesTest {
       long now = number.getAsLong();
       Write write =
           write(random, "k", Optional.of(Bytes.utf8("v".repeat(random.nextInt(20)))), number);
-      StoredState before = state.asOf(now, index);
+      StoredState before = state.asOf(now, index, ArcMarks.NONE);
       WriteOutcome outcome = before.evaluate(write, ArcMarks.NONE);
 
       state = before.after(index, now, new OpId(1, index), index, write, outcome);

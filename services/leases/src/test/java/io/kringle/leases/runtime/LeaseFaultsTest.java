@@ -214,4 +214,24 @@ class LeaseFaultsTest extends LeaseRing {
 
     assertThat(get(waiter).token()).isGreaterThan(lost.token()).isLessThan(1L << 53);
   }
+
+  @Test
+  void aRecoverySkipsTheLostTokensOfAPool() {
+    start(3);
+    get(at(0).pool("p").add("x"));
+    run(1);
+    ring.crash(0);
+    run(10);
+    Lease lost = get(at(1).pool("p").acquire(TTL, LIMIT));
+    ring.crash(1);
+    ring.crash(2);
+    ring.restart(0);
+    run(30);
+
+    for (var arc : get(ring.node(0).describe()).arcs()) {
+      get(ring.node(0).recover(arc.number(), RecoveryConsent.LOSE_WRITES));
+    }
+
+    assertThat(get(at(0).pool("p").acquire(TTL, LIMIT)).token()).isGreaterThan(lost.token());
+  }
 }

@@ -1,0 +1,18 @@
+package io.kringle.cli.security;
+
+import io.kringle.cli.support.LineWrapper;
+
+/** Warns the operator after a command that may have undone the revocation of access tokens. */
+public final class RevokedTokens {
+  private RevokedTokens() {}
+
+  /** Prints the warning to standard error. */
+  public static void warn() {
+    System.err.print(
+        LineWrapper.words(
+            "kringle: warning: ",
+            2,
+            "revoked tokens may have come back: check 'kringle token list', and revoke them"
+                + " again"));
+  }
+}

@@ -1,0 +1,52 @@
+package io.kringle.replication.messages.stored;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.replication.Epochs;
+import io.kringle.spi.RestorePlan;
+import org.junit.jupiter.api.Test;
+
+/** How recoveries advance the versions of an arc. */
+final class ArcMarksTest {
+  private static final long EPOCH = 1L << 40;
+
+  @Test
+  void eachRecoverySkipsOneEpoch() {
+    ArcMarks once = ArcMarks.NONE.recovered(1);
+
+    assertThat(once.lastVersion(0)).isEqualTo(EPOCH);
+    assertThat(once.lastVersion(7)).isEqualTo(EPOCH);
+    assertThat(once.lastVersion(EPOCH + 7)).isEqualTo(EPOCH + 7);
+    assertThat(once.recovered(2).lastVersion(EPOCH + 7)).isEqualTo(2 * EPOCH);
+  }
+
+  @Test
+  void recoveryExceedsARestoreWhoseLastStepMayBeLost() {
+    RestorePlan plan = RestorePlan.skipping(16, 1, 0, 0);
+    ArcMarks closed = ArcMarks.NONE.after(plan, RestoreMark.Step.CLOSE);
+
+    assertThat(closed.recovered(1).lastVersion(0)).isEqualTo(17 * EPOCH);
+  }
+
+  @Test
+  void recoveryExceedsARangeThatWasDeclaredEmpty() {
+    ArcMarks empty = ArcMarks.startingAt(new Epochs(128 * EPOCH, 16));
+
+    assertThat(empty.recovered(1).lastVersion(128 * EPOCH + 7)).isEqualTo(129 * EPOCH);
+  }
+
+  @Test
+  void mergedArcsKeepTheSkippedVersionsAndThePossibleLossOfEither() {
+    ArcMarks recovered = ArcMarks.NONE.recovered(1);
+
+    assertThat(ArcMarks.NONE.mergedWith(recovered)).isEqualTo(recovered);
+    assertThat(recovered.mergedWith(ArcMarks.NONE)).isEqualTo(recovered);
+  }
+
+  @Test
+  void versionsSaturate() {
+    ArcMarks last = ArcMarks.NONE.raisedBy(1, Long.MAX_VALUE - 1);
+
+    assertThat(last.recovered(1).recovered(2).lastVersion(1)).isEqualTo(Long.MAX_VALUE);
+  }
+}
