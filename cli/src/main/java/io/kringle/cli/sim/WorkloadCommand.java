@@ -67,7 +67,8 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
       description =
           "The faults to inject: all, or a comma-separated list of crash, disk-loss, join, leave,"
               + " drain, pause, suspension, drift, loss, duplication, reordering, partition,"
-              + " slow-disk, full-disk, bit-rot, poison, disk-rollback and log-rot. Default:"
+              + " slow-disk, full-disk, bit-rot, poison, disk-rollback, log-rot and power-cut."
+ + " Default:"
               + " ${DEFAULT-VALUE}.")
   private String faults = "all";
 

@@ -40,12 +40,12 @@ public enum FaultKind {
   BIT_ROT,
   /** Some messages fail at every member of a group, on every attempt. */
   POISON,
-  /**
-   * A node restarts from an earlier copy of its disk. Another node can always detect the rollback.
-   */
+  /** A node restarts from an earlier copy of its disk, or its disk has lied about a sync. */
   DISK_ROLLBACK,
   /** A bit flips in the middle of a write-ahead log, and the node restarts. */
-  LOG_ROT;
+  LOG_ROT,
+  /** Machines lose power, and with it what they have not synced. They return in any order. */
+  POWER_CUT;
 
   /** Returns the name on the command line. */
   public String word() {

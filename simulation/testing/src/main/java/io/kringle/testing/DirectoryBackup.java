@@ -33,6 +33,11 @@ public final class DirectoryBackup {
     return records.sequence();
   }
 
+  /** Returns a time before which the copy lacks no write. */
+  public long sinceNanos() {
+    return records.sinceNanos();
+  }
+
   /** Returns the arcs of which the member had replicas. */
   public List<ArcStatus> arcs() {
     return arcs;

@@ -117,7 +117,7 @@ final class SimulatedInstance {
 
   private ArcStorage open(World world) {
     filter.opening(directory.records());
-    return filter.around(directory.records().open(world));
+    return filter.around(directory.records().open(world, config.durability()));
   }
 
   /** Closes the layers, runs a task, and creates new layers in the same process. */

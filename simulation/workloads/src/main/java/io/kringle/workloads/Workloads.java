@@ -1,5 +1,6 @@
 package io.kringle.workloads;
 
+import io.kringle.workloads.store.PowerDriver;
 import io.kringle.sim.Figure;
 import io.kringle.sim.explore.ExploreRun;
 import io.kringle.sim.fleet.Driver;
@@ -87,6 +88,7 @@ public final class Workloads {
           ExploreRun.WORKLOAD,
           LeasesDriver.WORKLOAD,
           LIFECYCLE,
+          PowerDriver.WORKLOAD,
           SagasDriver.WORKLOAD,
           TasksDriver.WORKLOAD,
           StoreDriver.WORKLOAD,

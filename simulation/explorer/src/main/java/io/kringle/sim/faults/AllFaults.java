@@ -27,6 +27,7 @@ public final class AllFaults {
     DiskFaults disks = new DiskFaults(context, fleet);
     all.add(disks.kinds());
     all.add(new DiskRollbackFaults(context, fleet).kinds());
+    all.add(new PowerFaults(context, fleet).kinds());
     all.add(new MachineFaults(context, fleet, settings).kinds());
     new ClientFaults(context, fleet.clients(), config.faults(), config.duration()).begin();
     if (!config.faults().isEmpty()) {

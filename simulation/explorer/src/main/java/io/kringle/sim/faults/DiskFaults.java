@@ -87,13 +87,9 @@ record DiskFaults(RingContext context, Fleet ring) {
     }
   }
 
-  /**
-   * Skips the fault while nodes leave, because the victim may soon be the last replica of an arc.
-   */
   private void rot() {
-    boolean isLeft = ring.members().stream().anyMatch(SimulatedMachine::isLeaving);
     for (SimulatedMachine victim : some(1)) {
-      if (!isLeft && ring.mayLoseDisk(victim)) {
+      if (ring.mayForget(victim)) {
         context.repairs().diskIsDamaged();
         victim
             .disk()

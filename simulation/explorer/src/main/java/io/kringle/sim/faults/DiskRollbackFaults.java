@@ -1,5 +1,6 @@
 package io.kringle.sim.faults;
 
+import io.kringle.sim.fleet.PermittedLosses;
 import io.kringle.sim.FaultKind;
 import io.kringle.sim.fleet.Fleet;
 import io.kringle.sim.fleet.RingContext;
@@ -11,8 +12,8 @@ import java.util.SplittableRandom;
 
 /**
  * Makes simulated disks lose committed data. An earlier copy is restored, the last batches are lost
- * as without {@code fsync}, or the log is unreadable from some position on. The limits of {@link
- * DiskLimits} always hold, and pending steps are dropped when the faults end.
+ * as without {@code fsync}, or the log is unreadable from some position on. The {@link DiskLimits} hold unless
+ * the driver consults the {@link PermittedLosses}. Pending steps are dropped when the faults end.
  */
 record DiskRollbackFaults(RingContext context, Fleet ring) {
   private static final Duration YOUNGEST_COPY = Duration.ofSeconds(1);
@@ -32,7 +33,9 @@ record DiskRollbackFaults(RingContext context, Fleet ring) {
         new Fault(FaultKind.DISK_ROLLBACK, this::loseTail),
         new Fault(FaultKind.DISK_ROLLBACK, this::copyBesideALaggard),
         new Fault(FaultKind.DISK_ROLLBACK, this::copyBesideALaggard),
-        new Fault(FaultKind.LOG_ROT, this::rotLog));
+        new Fault(FaultKind.DISK_ROLLBACK, this::loseTails),
+ new Fault(FaultKind.LOG_ROT, () -> rotLogs(1)),
+ new Fault(FaultKind.LOG_ROT, () -> rotLogs(2)));
   }
 
   private List<SimulatedMachine> one() {
@@ -112,36 +115,42 @@ record DiskRollbackFaults(RingContext context, Fleet ring) {
     }
   }
 
-  /** Restores the copy if that is safe, and returns whether it did. */
+  /** Makes several disks lose writes at once, as if they had lied about their syncs. */
+  private void loseTails() {
+    for (SimulatedMachine victim : context.faultRandom().some(ring.active(), 2)) {
+      putBack(victim, victim.copyWithout(context.faultRandom().between(1, MAX_BATCHES)));
+    }
+  }
+
+  /** Restores the copy if the checks of the run allow for that, and returns whether it did. */
   private boolean putBack(SimulatedMachine victim, DirectoryBackup copy) {
-    if (context.haveFaultsEnded()
-        || !mayForget(victim)
-        || !ring.limits().mayPutBack(victim, copy, ring.members())) {
+    if (context.haveFaultsEnded() || !copy.owner().equals(victim.self())) {
       return false;
+    }
+    if (!ring.mayForget(victim) || !ring.limits().mayPutBack(victim, copy, ring.members())) {
+      if (!context.losses().isConsulted()) {
+        return false;
+      }
+      // Until the nodes meet, each side of the loss may serve on its own.
+      context.losses().permitSilently(copy.sinceNanos(), context.faultEndNanos());
     }
     context.log(
         "%s is stopped, and its disk is replaced by an older copy that ends at write number %d"
             .formatted(victim, copy.sequence()));
     victim.kill();
     copy.putBack();
-    context.repairs().diskIsDamaged();
     startSoon(victim);
     return true;
   }
 
-  /** Returns false while nodes leave, because the victim may soon be the last replica of an arc. */
-  private boolean mayForget(SimulatedMachine victim) {
-    boolean isLeft = ring.members().stream().anyMatch(SimulatedMachine::isLeaving);
-    return !isLeft && ring.mayLoseDisk(victim);
-  }
-
-  private void rotLog() {
-    for (SimulatedMachine victim : one()) {
-      boolean isRotten =
-          mayForget(victim)
-              && victim.disk().rotLog(new SplittableRandom(context.faultRandom().word()));
-      if (isRotten) {
-        context.repairs().diskIsDamaged();
+  private void rotLogs(int count) {
+    for (SimulatedMachine victim : context.faultRandom().some(ring.active(), count)) {
+      boolean isHarmless = ring.mayForget(victim);
+      SplittableRandom random = new SplittableRandom(context.faultRandom().word());
+      if ((isHarmless || context.losses().isConsulted()) && victim.disk().rotLog(random)) {
+        if (!isHarmless) {
+          context.losses().permit(0, context.now());
+        }
         context.log(victim + " has a bit flipped in its write-ahead log, and is killed");
         victim.kill();
         startSoon(victim);

@@ -242,6 +242,14 @@ public final class Fleet implements Cluster<SimulatedMachine>, SimulatedMachine.
     return isRemembered && limits.mayLoseDisk(member, members()) && listener.mayLose(member.volume);
   }
 
+  /**
+   * Returns whether the ring loses nothing if a member forgets data. That is not so while nodes
+   * leave, because the member may soon be the last replica of an arc.
+   */
+  public boolean mayForget(SimulatedMachine member) {
+    return members().stream().noneMatch(SimulatedMachine::isLeaving) && mayLoseDisk(member);
+  }
+
   /** Throws away a machine that is down, with its disk. */
   public void retire(SimulatedMachine machine) {
     machine.volume.erase();

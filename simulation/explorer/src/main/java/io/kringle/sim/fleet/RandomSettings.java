@@ -13,8 +13,9 @@ import java.util.List;
  * the key, and audits during other activity.
  *
  * @param zones the number of zones; 0 if each node is in its own
+ * @param durability the setting of that name
  */
-public record RandomSettings(ReplicationConfig replication, int zones) {
+public record RandomSettings(ReplicationConfig replication, int zones, String durability) {
   private static final List<Integer> LOG_ENTRIES = List.of(2, 16, 128, 4_096);
   private static final List<Duration> TOMBSTONE_AGES =
       List.of(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(10), Duration.ofHours(1));
@@ -57,7 +58,8 @@ public record RandomSettings(ReplicationConfig replication, int zones) {
                     ReplicationConfig.Stop.DEFAULT.within(),
                     replaceAfter.multipliedBy(KEEP_PLACE_FACTOR)));
     boolean hasZones = context.simulation().seed() % ZONED_INTERVAL == ZONED_INTERVAL - 1;
-    RandomSettings settings = new RandomSettings(replication, hasZones ? random.between(2, 4) : 0);
+    RandomSettings settings = new RandomSettings(
+ replication, hasZones ? random.between(2, 4) : 0, random.chance(0.4) ? "os" : "fsync");
     context.log(settings.toString());
     return settings;
   }

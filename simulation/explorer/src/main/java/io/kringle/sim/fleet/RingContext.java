@@ -49,6 +49,7 @@ public final class RingContext extends RunContext {
   private final Fleet fleet = new Fleet(this);
   private final OpenCalls calls = new OpenCalls(this);
   private final RepairChecker repairs = new RepairChecker();
+  private final PermittedLosses losses = new PermittedLosses();
   private final SeededRandom faultRandom;
   private long faultEndNanos;
   private boolean haveFaultsEnded;
@@ -109,6 +110,10 @@ public final class RingContext extends RunContext {
 
   public RepairChecker repairs() {
     return repairs;
+  }
+
+  public PermittedLosses losses() {
+    return losses;
   }
 
   /** Returns whether an operator carries out procedures, instead of random faults of all kinds. */

@@ -15,12 +15,14 @@ final class LoggedTables {
 
   private static final int WHOLE = Integer.MAX_VALUE;
 
-  private final List<List<Change>> log = new ArrayList<>();
+  private final List<Batch> log = new ArrayList<>();
   private Tables flushed;
   private Tables latest;
 
   /** The index of the first unreadable batch, or {@link #WHOLE}. */
   private int damagedAt = WHOLE;
+
+  private record Batch(List<Change> changes, long committedAt) {}
 
   LoggedTables(Tables tables) {
     flushed = tables.copy();
@@ -32,16 +34,16 @@ final class LoggedTables {
     return latest;
   }
 
-  void commit(List<Change> changes) {
+  void commit(List<Change> changes, long committedAt) {
     latest.commit(changes);
-    log.add(changes);
+    log.add(new Batch(changes, committedAt));
     if (log.size() == MAX_LOG) {
       flush();
     }
   }
 
   private void flush() {
-    log.forEach(flushed::commit);
+    log.forEach(batch -> flushed.commit(batch.changes()));
     log.clear();
     damagedAt = WHOLE;
   }
@@ -51,9 +53,26 @@ final class LoggedTables {
     return replayed(Math.max(0, log.size() - batches));
   }
 
+  /** Returns the time of the batch before the last {@code batches}; 0 if it is not in the log. */
+  long committedAt(int batches) {
+    return batches < log.size() ? log.get(log.size() - batches - 1).committedAt() : 0;
+  }
+
+  int logSize() {
+    return log.size();
+  }
+
+  /** Removes the last batches of the log. */
+  void dropLast(int batches) {
+    int kept = log.size() - batches;
+    latest = replayed(kept);
+    log.subList(kept, log.size()).clear();
+    damagedAt = damagedAt < kept ? damagedAt : WHOLE;
+  }
+
   private Tables replayed(int batches) {
     Tables tables = flushed.copy();
-    log.subList(0, batches).forEach(tables::commit);
+    log.subList(0, batches).forEach(batch -> tables.commit(batch.changes()));
     return tables;
   }
 

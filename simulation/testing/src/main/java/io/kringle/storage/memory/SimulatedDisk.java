@@ -1,5 +1,9 @@
 package io.kringle.storage.memory;
 
+import java.util.function.Supplier;
+import java.util.OptionalLong;
+import io.kringle.replication.Integrity;
+import io.kringle.Durability;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -35,7 +39,8 @@ import java.util.random.RandomGenerator;
 /**
  * Simulates the disk of a node across restarts. A batch becomes durable some virtual time after its
  * commit. A crash may lose a suffix of the batches that are not yet durable. Replayable changes are
- * held back, and then written as one batch, of which a crash may keep any part. Not thread-safe.
+ * held back, and then written as one batch, of which a crash may keep any part. A {@linkplain
+ * #cutPower power cut} also takes batches that were not synced. Not thread-safe.
  *
  * <p>The class reuses package-private parts of the real engines. It is therefore in their package,
  * but in a module that applications do not run with.
@@ -52,8 +57,20 @@ public final class SimulatedDisk {
 
   private static final int MAX_HELD_CHANGES = 256;
 
+  /** With {@link Durability#OS}, a written batch is synced after this time at the latest. */
+  private static final Duration SYNC_INTERVAL = Duration.ofMillis(500);
+
   private final Deque<PendingBatch> inFlight = new ArrayDeque<>();
   private LoggedTables durable = new LoggedTables(new Tables());
+
+  /** The last batches of {@link #durable}, which only the operating system has. */
+  private final List<PendingBatch> unsynced = new ArrayList<>();
+
+  /** Whether a node has reported unsynced batches as durable, and has not stopped cleanly. */
+  private boolean isUnclean;
+
+  private Integrity integrity = Integrity.INTACT;
+
 
   /** The storage that the running node has open. */
   private Optional<Tables> opened = Optional.empty();
@@ -84,8 +101,16 @@ public final class SimulatedDisk {
   public static final class Copy {
     private final Tables tables;
 
-    private Copy(Tables tables) {
+    private final long sinceNanos;
+
+    private Copy(Tables tables, long sinceNanos) {
       this.tables = tables;
+      this.sinceNanos = sinceNanos;
+    }
+
+    /** Returns a time before which the snapshot lacks no commit. */
+    public long sinceNanos() {
+      return sinceNanos;
     }
 
     /** Returns the {@link ArcStorage#sequence} of the snapshot. */
@@ -191,18 +216,24 @@ public final class SimulatedDisk {
     return !forgotten && !durable.isDamaged() && !isRotten();
   }
 
-  /** Returns whether durable data is missing because an earlier copy was restored. */
+  /** Returns whether batches are missing that the node was told were durable. */
   public boolean hasForgotten() {
     return forgotten;
   }
 
+  /** Records that the node has got everything back that its disk had forgotten. */
+  public void caughtUp() {
+    forgotten = false;
+  }
+
   /** Returns a snapshot of the durable state without the last {@code batches}. */
   public Copy copyWithout(int batches) {
-    return new Copy(durable.without(batches));
+    return new Copy(durable.without(batches), durable.committedAt(batches));
   }
 
   /** Restores an earlier snapshot. The node must be down. */
   public void putBack(Copy copy) {
+    unsynced.clear();
     inFlight.clear();
     durable = new LoggedTables(copy.tables);
     forgotten = true;
@@ -223,10 +254,12 @@ public final class SimulatedDisk {
 
   /** Drops all batches from the damaged one on. */
   public void dropDamaged() {
-    putBack(new Copy(durable.beforeDamage()));
+    putBack(new Copy(durable.beforeDamage(), 0));
+    integrity = Integrity.DAMAGED;
   }
 
-  /** Returns the metadata of all arcs that is readable despite any damage. */
+  
+
   public List<ArcStorage.Meta> remainingMetas() {
     List<ArcStorage.Meta> metas = new ArrayList<>();
     durable.latest().visit(Table.META, Keys.metas(), row -> metas.add(row.meta()));
@@ -252,30 +285,80 @@ public final class SimulatedDisk {
    * #crash}.
    */
   public ArcStorage open(World world) {
+    return open(world, Durability.FSYNC);
+  }
+
+  /** Like {@link #open(World)}; with {@link Durability#OS}, most commits are not synced. */
+  public ArcStorage open(World world, Durability durability) {
+    unsynced.clear();
+    isUnclean = durability == Durability.OS;
     Tables tables = durable.latest().copy();
     faulty = false;
     opened = Optional.of(tables);
-    return new Opened(world, tables);
+    return new Opened(world, tables, durability != Durability.OS);
   }
 
   /** Simulates a crash. A random prefix of the pending batches becomes durable. */
   public void crash(RandomGenerator random) {
     int made = random.nextInt(inFlight.size() + 1);
     for (int i = 0; i < made; i++) {
-      durable.commit(inFlight.removeFirst().changes());
+      write(inFlight.removeFirst());
     }
-    PendingBatch torn = inFlight.peekFirst();
-    if (torn != null && !torn.isAtomic()) {
-      durable.commit(torn.changes().stream().filter(change -> random.nextBoolean()).toList());
-    }
+    Optional.ofNullable(inFlight.peekFirst()).ifPresent(next -> tear(next, random));
     inFlight.clear();
     opened = Optional.empty();
+  }
+
+  private void write(PendingBatch batch) {
+    durable.commit(batch.changes(), batch.begunAt());
+    unsynced.add(batch);
+    // A flush syncs everything.
+    unsynced.subList(0, Math.max(0, unsynced.size() - durable.logSize())).clear();
+  }
+
+  private void tear(PendingBatch batch, RandomGenerator random) {
+    if (!batch.isAtomic()) {
+      List<Change> part = batch.changes().stream().filter(any -> random.nextBoolean()).toList();
+      write(new PendingBatch(part, false, batch.begunAt()));
+    }
+  }
+
+  /**
+   * Cuts the power of a machine whose node is down. A random suffix of the unsynced batches is
+   * lost, and the first of them may be torn.
+   *
+   * @return when the oldest lost batch was committed, if any is lost
+   */
+  public OptionalLong cutPower(RandomGenerator random) {
+    int kept = random.nextBoolean() ? 0 : random.nextInt(unsynced.size() + 1);
+    OptionalLong since = OptionalLong.empty();
+    if (kept < unsynced.size()) {
+      PendingBatch first = unsynced.get(kept);
+      since = OptionalLong.of(first.begunAt());
+      durable.dropLast(unsynced.size() - kept);
+      unsynced.clear();
+      tear(first, random);
+    }
+    unsynced.clear();
+    if (isUnclean) {
+      forgotten = true;
+      integrity = integrity == Integrity.INTACT ? Integrity.TRUNCATED : integrity;
+    }
+    return since;
+  }
+
+  /** Returns whether a power cut may take batches that the node was told were durable. */
+  public boolean isUnclean() {
+    return isUnclean;
   }
 
   /** Erases the disk. The node must be down. */
   public void lose() {
     inFlight.clear();
     rotten.clear();
+    unsynced.clear();
+    isUnclean = false;
+    integrity = Integrity.INTACT;
     durable = new LoggedTables(new Tables());
     forgotten = false;
   }
@@ -286,6 +369,7 @@ public final class SimulatedDisk {
     private final Tables tables;
     private final Optional<SimulatedCache> cache;
     private final WriteLatency latency = new WriteLatency();
+    private final boolean syncsAll;
 
     /** The replayable changes that are not written yet, and their callbacks. */
     private List<Change> held = new ArrayList<>();
@@ -293,10 +377,13 @@ public final class SimulatedDisk {
     private List<Consumer<Result<Void>>> heldCallbacks = new ArrayList<>();
     private Optional<Timer> holdTimer = Optional.empty();
 
+    private Optional<Supplier<Change>> beforeRows = Optional.empty();
+    private boolean isSyncScheduled;
     private long lastDue;
     private boolean closed;
 
-    private Opened(World world, Tables tables) {
+    private Opened(World world, Tables tables, boolean syncsAll) {
+      this.syncsAll = syncsAll;
       this.world = world;
       this.tables = tables;
       this.lastDue = world.now();
@@ -306,23 +393,39 @@ public final class SimulatedDisk {
     @Override
     public void commit(Batch batch, Consumer<Result<Void>> callback) {
       writeBack();
-      commit(((ChangeBatch) batch).take(), callback);
+      commit(((ChangeBatch) batch).take(), true, callback);
     }
 
     @Override
     public void commitAhead(Batch batch, Consumer<Result<Void>> callback) {
-      ((ChangeBatch) batch).checkMayOvertake();
-      commit(((ChangeBatch) batch).take(), callback);
+      ChangeBatch changes = (ChangeBatch) batch;
+      changes.checkMayOvertake();
+      commit(changes.take(), syncsAll || changes.requiresSync(), callback);
     }
 
-    private void commit(List<Change> changes, Consumer<Result<Void>> callback) {
+    private void commit(List<Change> changes, boolean syncs, Consumer<Result<Void>> callback) {
       faulty |= full;
       if (faulty) {
         callback.accept(noSpace());
         return;
       }
       makeReadable(changes);
-      write(changes, true, callback);
+      submit(changes, true, syncs, callback);
+    }
+
+    @Override
+    public void writeBeforeReplayable(long key, Supplier<Bytes> meta) {
+      beforeRows = Optional.of(() -> new Change.Put(Table.META, Keys.meta(key), meta.get()));
+    }
+
+    @Override
+    public Integrity integrity() {
+      return integrity;
+    }
+
+    @Override
+    public void integrityRecorded() {
+      integrity = Integrity.INTACT;
     }
 
     @Override
@@ -362,7 +465,8 @@ public final class SimulatedDisk {
       if (faulty) {
         world.after(nextDelay(), () -> callbacks.forEach(written -> written.accept(noSpace())));
       } else {
-        write(changes, false, result -> callbacks.forEach(written -> written.accept(result)));
+        beforeRows.ifPresent(meta -> submit(List.of(meta.get()), true, false, result -> {}));
+        submit(changes, false, false, result -> callbacks.forEach(written -> written.accept(result)));
       }
     }
 
@@ -373,19 +477,36 @@ public final class SimulatedDisk {
       heldCallbacks = new ArrayList<>();
     }
 
-    private void write(List<Change> changes, boolean isAtomic, Consumer<Result<Void>> callback) {
+    private void submit(List<Change> changes, boolean isAtomic, boolean syncs, Consumer<Result<Void>> callback) {
       inFlight.add(new PendingBatch(changes, isAtomic, world.now()));
       latency.begin(inFlight.getFirst().begunAt());
       world.after(
           nextDelay(),
           () -> {
-            durable.commit(inFlight.removeFirst().changes());
+            write(inFlight.removeFirst());
+            if (syncs) {
+              unsynced.clear();
+            } else if (!syncsAll) {
+              scheduleSync();
+            }
             latency.end(world.now(), 0);
             if (!inFlight.isEmpty()) {
               latency.begin(inFlight.getFirst().begunAt());
             }
             callback.accept(Done.RESULT);
           });
+    }
+
+    private void scheduleSync() {
+      if (!isSyncScheduled) {
+        isSyncScheduled = true;
+        world.after(
+            SYNC_INTERVAL,
+            () -> {
+              isSyncScheduled = false;
+              unsynced.clear();
+            });
+      }
     }
 
     /** Returns how long a write takes that must not overtake the earlier ones. */
@@ -487,12 +608,15 @@ public final class SimulatedDisk {
     @Override
     public void close() {
       closed = true;
-      inFlight.forEach(batch -> durable.commit(batch.changes()));
+      inFlight.forEach(SimulatedDisk.this::write);
       if (!held.isEmpty() && !faulty && !full) {
-        durable.commit(held);
+        beforeRows.ifPresent(meta -> durable.commit(List.of(meta.get()), world.now()));
+        durable.commit(held, world.now());
       }
       dropHeld();
       inFlight.clear();
+      unsynced.clear();
+      isUnclean = false;
       opened = Optional.empty();
     }
   }
