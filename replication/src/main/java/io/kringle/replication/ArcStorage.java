@@ -1,6 +1,5 @@
 package io.kringle.replication;
 
-import java.util.function.Supplier;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.ring.Arc;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Stores a node's replicas in four sorted tables, which are changed in atomic batches. Metadata is

@@ -11,6 +11,6 @@ public enum Integrity {
   TRUNCATED,
   /** The writes after a corrupt part of the storage are missing. */
   DAMAGED,
-  /** The replica has committed entries that its leader lacks, and has to be rebuilt. */
+  /** The group has continued without entries that this replica has committed, or may have. */
   DIVERGED
 }

@@ -40,7 +40,9 @@ public record UnavailableArc(long number, Arc arc, Duration duration, List<Membe
    */
   public boolean isBlocked() {
     long voting = members.stream().filter(each -> each.isReachable() && !each.isBarred()).count();
-    return voting <= members.size() / 2 && members.stream().anyMatch(Member::isBarred);
+    // Of the others, one may lack its replica, or have only a part of it.
+    return (voting <= members.size() / 2 || isOverdue())
+        && members.stream().anyMatch(Member::isBarred);
   }
 
   /**

@@ -68,7 +68,7 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
           "The faults to inject: all, or a comma-separated list of crash, disk-loss, join, leave,"
               + " drain, pause, suspension, drift, loss, duplication, reordering, partition,"
               + " slow-disk, full-disk, bit-rot, poison, disk-rollback, log-rot and power-cut."
- + " Default:"
+              + " Default:"
               + " ${DEFAULT-VALUE}.")
   private String faults = "all";
 

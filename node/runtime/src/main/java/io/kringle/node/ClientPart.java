@@ -55,9 +55,6 @@ final class ClientPart implements RolePart {
   }
 
   @Override
-  public void onOutdated(Consumer<String> listener) {}
-
-  @Override
   public void onStorageRecovered(Runnable restart) {}
 
   @Override

@@ -68,11 +68,6 @@ final class MemberPart implements RolePart {
   }
 
   @Override
-  public void onOutdated(Consumer<String> listener) {
-    replication.onOutdated(listener);
-  }
-
-  @Override
   public void onStorageRecovered(Runnable restart) {
     replication.onStorageRecovered(restart);
   }

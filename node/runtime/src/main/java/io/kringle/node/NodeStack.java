@@ -226,11 +226,6 @@ public final class NodeStack implements Inbound, ProtocolStack {
         .orElseThrow(() -> new IllegalStateException("a client stores no replicas"));
   }
 
-  /** Sets the {@linkplain Replication#onOutdated listener for an outdated disk} of a member. */
-  public void onOutdated(Consumer<String> listener) {
-    part.onOutdated(listener);
-  }
-
   /** Sets the task that {@linkplain Replication#onStorageRecovered restarts a member}. */
   public void onStorageRecovered(Runnable restart) {
     part.onStorageRecovered(restart);

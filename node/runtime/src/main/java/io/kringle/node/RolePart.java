@@ -35,8 +35,6 @@ interface RolePart {
   /** Creates the node's health check. Called once, because the check may listen to the ring. */
   HealthCheck newHealthCheck();
 
-  void onOutdated(Consumer<String> listener);
-
   void onStorageRecovered(Runnable restart);
 
   void received(Peer from, ReplicationMessage message);

@@ -1,14 +1,19 @@
 package io.kringle.replication.arcs;
 
+import io.kringle.replication.Integrity;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.context.MemberLiveness;
 import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Tracks how long a key range (arc) has had no established Raft leader with a majority. An idle arc
@@ -23,9 +28,16 @@ public final class Availability {
 
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
 
+  /** A voter in doubt campaigns or replies more often than this. */
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(10);
+
   private final RaftGroup group;
   private final Replica replica;
   private final ReplicationContext node;
+
+  /** When each voter has last reported that it is not intact. */
+  private final Map<Id, Long> doubtedAt = new TreeMap<>();
+
   private boolean unavailable = true;
   private long since;
   private long probedAt;
@@ -127,9 +139,35 @@ public final class Availability {
         .count();
   }
 
-  /** Whether a voter may not vote, because its disk has lost writes. */
+  /** Notes the integrity that a member has reported with a promise. */
+  public void heard(Peer from, Integrity integrity) {
+    if (integrity != Integrity.INTACT && replica.configuration().votes(from)) {
+      doubtedAt.keySet().removeIf(id -> replica.configuration().find(id).isEmpty());
+      doubtedAt.put(from.id(), node.world.now());
+    } else if (!doubtedAt.isEmpty()) {
+      doubtedAt.remove(from.id());
+    }
+  }
+
+  /**
+   * Whether the arc must do without a voter that has lost writes. A pair needs one intact voter.
+   */
   boolean isBarred(Peer voter) {
-    return node.doubtedMembers.isBarred(voter, replica.configuration());
+    Configuration now = replica.configuration();
+    return isDoubted(voter)
+        && (now.intactQuorum() == now.majority()
+            || now.voters().stream().allMatch(this::isDoubted));
+  }
+
+  /** A follower hears nothing of other followers, so what it heard in an election is outdated. */
+  private boolean isDoubted(Peer voter) {
+    if (node.isSelf(voter)) {
+      return replica.integrity() != Integrity.INTACT;
+    }
+    Long reported = doubtedAt.get(voter.id());
+    return reported != null
+        && node.world.now() - reported < REPORT_TIMEOUT.toNanos()
+        && (replica.isLeader() || replica.leader().isEmpty());
   }
 
   /** Whether a member is reachable. If the ring does not monitor it, the leader knows best. */

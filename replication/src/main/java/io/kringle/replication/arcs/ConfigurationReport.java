@@ -77,10 +77,22 @@ record ConfigurationReport(ClientMessage.ConfigurationReply reply) {
             && reply.committed().arc().contains(id)
             && replica.range().contains(id)
             && generation() > replica.generation()
-            && RecoveryFence.isSameLineage(generation(), replica.generation());
+            && (RecoveryFence.isSameLineage(generation(), replica.generation())
+                || hasDataOf(replica));
     return isSuccessor
         ? Optional.of(PastMerge.into(replica.arc, arc(), term(), reply.committed()))
         : Optional.empty();
+  }
+
+  /** Whether the reported arc, which is of a later lineage, serves what the replica has held. */
+  private boolean hasDataOf(Replica replica) {
+    return !reply.leaderless()
+        && reply
+            .committed()
+            .fence()
+            .filter(fence -> !fence.hasEmptied(replica.generation()))
+            .filter(fence -> !fence.isOutdatedBy(replica.configurations.applied()))
+            .isPresent();
   }
 
   /** Returns whether a committed change has removed the replica from its group. */

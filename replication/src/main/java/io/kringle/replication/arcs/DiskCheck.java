@@ -1,19 +1,19 @@
 package io.kringle.replication.arcs;
 
 import io.kringle.common.io.Logs;
-import io.kringle.replication.context.DoubtedMembers;
+import io.kringle.replication.Integrity;
+import io.kringle.replication.context.Doubts;
 import io.kringle.replication.context.ReplicationContext;
-import io.kringle.replication.messages.DiskIntegrity;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.replication.raft.ChangeRollback;
-import io.kringle.ring.Id;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -21,22 +21,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * Verifies after a restart that this node's disk has lost no acknowledged write. It asks its Raft
- * peers for the highest storage sequence number they have seen. ADR 14 has the cases.
+ * Finds out after a restart whether this node's disk has lost writes. The storage knows of power
+ * failures and damage; an old copy shows when a Raft peer has seen a higher sequence number. After
+ * a loss, the replicas keep their data, and their promises say that they are in doubt (ADR 14).
  *
  * <p>Invariants: in an arc that existed at the start, nothing is promised before a majority of its
  * voters, including this node, has replied, by its log or by a later configuration ({@link
  * NewerVoterSets}). In an arc offered since, nothing is promised before each voter has replied or
- * timed out: an old copy may know nothing of an arc in which it has voted. While the disk is in
- * doubt, which survives a restart, promises are made only in arcs of two voters, where the other
- * voter has everything and is needed for every decision. A node discards its records only if each
- * of its groups keeps a majority of voters with intact disks.
+ * timed out: an old copy may know nothing of an arc in which it has voted.
  */
 public final class DiskCheck implements ReplicationContext.PromiseGate {
   private static final Logger LOG = Logs.get(DiskCheck.class);
@@ -47,21 +44,12 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   /** Voters that have not replied by then may have been replaced. */
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(2);
 
-  /** After this time a node in doubt continues, though nodes with the lost writes may return. */
-  private static final Duration MAX_DOUBT = Duration.ofMinutes(5);
-
   /** Beyond this number, the oldest held message is dropped. */
   private static final int MAX_HELD = 1_024;
 
   private final ReplicationContext node;
-  private final Collection<RaftGroup> groups;
+  private final Map<Long, RaftGroup> groups;
   private final Function<RaftGroup, List<Configuration>> later;
-
-  /** Stops the node once it has to discard its records. */
-  private Consumer<String> outdated =
-      reason -> {
-        throw new IllegalStateException(reason);
-      };
 
   private long bootId;
   private long start;
@@ -78,19 +66,13 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   /** The promises that wait, oldest first. */
   private final Deque<Held> held = new ArrayDeque<>();
 
-  /** The highest sequence number that a member has seen; above {@code start}, writes were lost. */
-  private long known;
-
   private Optional<DiskState> disk = Optional.empty();
-  private Optional<Long> doubtedAt = Optional.empty();
-  private boolean lossAccepted;
-  private boolean over;
 
   private record Held(Peer member, ReplicationMessage.Promise promise) {}
 
   public DiskCheck(
       ReplicationContext node,
-      Collection<RaftGroup> groups,
+      Map<Long, RaftGroup> groups,
       Function<RaftGroup, List<Configuration>> later) {
     this.node = node;
     this.groups = groups;
@@ -98,27 +80,30 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     this.witnesses = new DiskWitnesses(node, this::notice, this::queryAll);
   }
 
-  public void onOutdated(Consumer<String> listener) {
-    outdated = listener;
-  }
-
   /** Starts the check, after the storage is read and before any message is sent. */
   public void begin() {
-    bootId = node.world.random().nextLong();
-    Optional<DiskState> doubt = node.memberDisks.ownDoubt();
-    start = doubt.map(DiskState::start).orElseGet(node.storage::sequence);
-    known = doubt.map(DiskState::sequence).orElse(0L);
+    Integrity stored = node.storage.integrity();
+    if (stored != Integrity.INTACT) {
+      LOG.warn("{}: {}", node.self(), describe(stored));
+      node.doubts.cast(stored, 0);
+    }
+    boot();
     startedAt = node.world.now();
-    disk = Optional.empty();
-    for (RaftGroup group : groups) {
+    for (RaftGroup group : groups.values()) {
       if (group.replica.configuration().votes(node.self())) {
         closed.add(group.replica.arc);
       }
     }
-    if (!closed.isEmpty() || isInDoubt()) {
+    if (!closed.isEmpty()) {
       node.world.after(GRACE_PERIOD, this::evaluate);
       evaluate();
     }
+  }
+
+  private void boot() {
+    bootId = node.world.random().nextLong();
+    start = node.doubts.sequence();
+    disk = Optional.empty();
   }
 
   /** Queries the voters of a newly offered arc, which may know more about this node. */
@@ -129,15 +114,12 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   }
 
   private DiskMessage notice() {
-    return new DiskMessage.RestartNotice(bootId, start, lossAccepted, isInDoubt());
+    return new DiskMessage.RestartNotice(bootId, start);
   }
 
   private void queryAll() {
     witnesses.beginRound(this::isGroupMember);
-    if (isInDoubt()) {
-      voting().map(this::leaderOf).filter(peer -> !node.isSelf(peer)).forEach(witnesses::add);
-    }
-    witnesses.queryAll(isInDoubt());
+    witnesses.queryAll();
     evaluate();
   }
 
@@ -146,24 +128,23 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   /** Sends a promise now, or once that is safe, as if the network had delayed it. */
   @Override
   public void send(Peer member, ReplicationMessage.Promise promise) {
-    if (over || (isInDoubt() && !isOfPair(promise.arc()))) {
-      return;
-    }
-    if (!isInDoubt() && isClosed(promise.arc())) {
+    if (isClosed(promise.arc())) {
       held.add(new Held(member, promise));
       if (held.size() > MAX_HELD) {
         held.remove();
       }
       return;
     }
-    node.transmit(member, promise.disk().equals(disk()) ? promise : promise.on(disk.get()));
+    RaftGroup group = groups.get(promise.arc());
+    Integrity integrity = group == null ? node.doubts.of(Arc.CIRCLE) : group.replica.integrity();
+    Optional<DiskState> state =
+        integrity == Integrity.INTACT ? disk() : Optional.of(state(integrity));
+    node.transmit(member, promise.disk().equals(state) ? promise : promise.on(state.get()));
   }
 
   /** Whether the known voters of an arc have not replied for a long time. */
   public boolean isStalled(long arc) {
-    return !hasPassed()
-        && (isInDoubt() || closed.contains(arc))
-        && node.world.now() - startedAt >= STALL_TIMEOUT.toNanos();
+    return closed.contains(arc) && node.world.now() - startedAt >= STALL_TIMEOUT.toNanos();
   }
 
   private boolean isClosed(long arc) {
@@ -171,55 +152,41 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
         && (closed.contains(arc) || offered.containsKey(arc));
   }
 
-  /** Whether the arc has at most two voters, and the other one has replied. */
-  private boolean isOfPair(long arc) {
-    return pair(arc, node.self())
-        .filter(group -> witnesses.hasMajority(group.replica.configuration()))
-        .isPresent();
-  }
-
-  /** Returns the arc's group if it has at most two voters, including this one. */
-  Optional<RaftGroup> pair(long arc, Peer voter) {
-    return groups.stream()
-        .filter(group -> group.replica.arc == arc)
-        .filter(group -> group.replica.configuration().votes(voter))
-        .filter(group -> group.replica.configuration().voters().size() <= DoubtedMembers.PAIR)
-        .findFirst();
-  }
-
   @Override
   public Optional<DiskState> disk() {
-    if (disk.isEmpty() || disk.get().sequence() != node.storage.sequence()) {
-      disk = Optional.of(new DiskState(bootId, start, node.storage.sequence()));
+    if (disk.isEmpty() || disk.get().sequence() != node.doubts.sequence()) {
+      disk = Optional.of(state(Integrity.INTACT));
     }
     return disk;
   }
 
-  /** Whether the voters of every arc have confirmed the disk. */
+  private DiskState state(Integrity integrity) {
+    return new DiskState(bootId, start, node.doubts.sequence(), integrity);
+  }
+
+  /** Whether the voters of every arc have replied. */
   public boolean hasPassed() {
-    return closed.isEmpty() && !isInDoubt();
+    return closed.isEmpty();
   }
 
-  /** Whether writes were lost, and the consequence is still undecided. */
-  private boolean isInDoubt() {
-    return known > start && !lossAccepted;
-  }
-
-  DiskIntegrity integrity() {
-    if (known > start) {
-      return DiskIntegrity.DOUBTED;
-    }
-    return closed.isEmpty() ? DiskIntegrity.SOUND : DiskIntegrity.UNSURE;
-  }
-
-  /** Describes the problem that keeps this node from taking part. */
+  /** Describes why a replica of this node is not intact, if one is not. */
   public Optional<String> problem() {
-    return isInDoubt() ? Optional.of(reason()) : Optional.empty();
+    return groups.values().stream()
+        .filter(group -> group.replica.configuration().votes(node.self()))
+        .map(group -> group.replica.integrity())
+        .filter(integrity -> integrity != Integrity.INTACT)
+        .max(Comparator.naturalOrder())
+        .map(DiskCheck::describe);
   }
 
-  private String reason() {
-    return "this node's disk is an old copy or has lost writes: its write counter is %d, but other nodes have already seen it at %d"
-        .formatted(start, known);
+  private static String describe(Integrity integrity) {
+    String cause =
+        switch (integrity) {
+          case DAMAGED -> "this node's storage was damaged, and has lost the later writes";
+          case DIVERGED -> "this node has applied writes that the other replicas have lost";
+          default -> "this node's disk may have lost writes, in a power failure or as an old copy";
+        };
+    return cause + "; its votes do not count until it has caught up with the other replicas";
   }
 
   // Replies.
@@ -232,41 +199,42 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     if (message.bootId() != bootId) {
       return;
     }
-    if (witnesses.replied(from, message) || isGroupMember(from) || groups.isEmpty()) {
-      if (message.sequence() > start && lossAccepted) {
-        node.transmit(from, new DiskMessage.RestartNotice(bootId, start, true, false));
-      } else if (message.sequence() > known) {
-        known = message.sequence();
-      }
+    boolean isBelieved = witnesses.replied(from) || isGroupMember(from) || groups.isEmpty();
+    if (isBelieved && message.sequence() > start && message.sequence() < Doubts.MAX_SEQUENCE) {
+      lost(message.sequence());
     }
     evaluate();
   }
 
+  /** Withdraws from all roles, and continues as if after a restart with a known loss. */
+  private void lost(long reported) {
+    LOG.warn(
+        "{}: {} (its write counter started at {}, but another node has seen {})",
+        node.self(),
+        describe(Integrity.TRUNCATED),
+        start,
+        reported);
+    node.doubts.cast(Integrity.TRUNCATED, reported);
+    boot();
+    held.clear();
+    witnesses.tellAll();
+    List.copyOf(groups.values()).forEach(RaftGroup::lostWrites);
+  }
+
   private boolean isGroupMember(Peer peer) {
     return node.isGroupMember(peer)
-        || groups.stream()
+        || groups.values().stream()
             .flatMap(group -> later.apply(group).stream())
             .anyMatch(configuration -> configuration.votes(peer));
   }
 
   // Decisions.
 
-  private void evaluate() {
-    if (over) {
-      return;
-    }
-    if (isInDoubt()) {
-      decide();
-    } else {
-      open();
-    }
-  }
-
   /** Releases the promises of the arcs in which enough voters have replied. */
-  private void open() {
+  private void evaluate() {
     boolean isLate = node.world.now() - startedAt >= GRACE_PERIOD.toNanos();
     Set<Long> still = new TreeSet<>();
-    for (RaftGroup group : groups) {
+    for (RaftGroup group : groups.values()) {
       if (closed.contains(group.replica.arc) && !isOpen(group, isLate)) {
         still.add(group.replica.arc);
       }
@@ -283,8 +251,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
 
   private boolean isReplyComplete(long arc, long until) {
     return node.world.now() >= until
-        || groups.stream()
-            .filter(group -> group.replica.arc == arc)
+        || Stream.ofNullable(groups.get(arc))
             .allMatch(group -> witnesses.haveAllReplied(group.replica.configuration()));
   }
 
@@ -299,80 +266,5 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     return (isEnough
             || later.apply(group).stream().anyMatch(each -> witnesses.isHeard(each, GRACE_PERIOD)))
         && (isLate || witnesses.haveAllReplied(group.replica.configuration()));
-  }
-
-  private void decide() {
-    if (doubtedAt.isEmpty()) {
-      doubtedAt = Optional.of(node.world.now());
-      held.clear();
-      node.memberDisks.setOwnDoubt(Optional.of(new DiskState(bootId, start, known)), node.storage);
-      LOG.warn("{}: {}", node.self(), reason());
-      queryAll();
-    } else if (isMajorityLeft()) {
-      over = true;
-      witnesses.stop();
-      outdated.accept(reason());
-    } else if (node.world.now() - doubtedAt.get() >= MAX_DOUBT.toNanos() || isIrreplaceable()) {
-      acceptLoss();
-    }
-  }
-
-  /**
-   * Whether each group in which this node votes has a majority of other voters with intact disks.
-   * The leader knows best: an old copy may name voters that were replaced, and never reply.
-   */
-  private boolean isMajorityLeft() {
-    return voting()
-        .allMatch(
-            group ->
-                witnesses.canSpare(group.replica.arc)
-                    || isValid(List.of(group.replica.configuration()))
-                    || isValid(later.apply(group)));
-  }
-
-  private boolean isValid(List<Configuration> configurations) {
-    return !configurations.isEmpty() && configurations.stream().allMatch(witnesses::areSound);
-  }
-
-  /** Returns the leader, or else the arc's owner, as an idle leader sends nothing. */
-  private Peer leaderOf(RaftGroup group) {
-    Id first = group.replica.range().from();
-    return group.replica.leader().orElseGet(() -> node.ring.leafSet().closest(first));
-  }
-
-  /**
-   * Whether too many other voters are in doubt too, or are yet to be found. Arcs of two voters do
-   * not count beside larger ones: they will gain voters, as this node takes part in them.
-   */
-  private boolean isIrreplaceable() {
-    List<Configuration> larger =
-        voting()
-            .map(group -> group.replica.configuration())
-            .filter(group -> group.voters().size() > DoubtedMembers.PAIR)
-            .toList();
-    return larger.isEmpty() || !larger.stream().allMatch(witnesses::mayBeSound);
-  }
-
-  private Stream<RaftGroup> voting() {
-    return groups.stream().filter(group -> group.replica.configuration().votes(node.self()));
-  }
-
-  /** Accepts the disk as it is, because an operator has recovered an arc from it. */
-  public void accept() {
-    if (isInDoubt() && !over) {
-      acceptLoss();
-    }
-  }
-
-  /** Continues with this disk, as too few nodes have more; for example after a power cut of all. */
-  private void acceptLoss() {
-    LOG.warn(
-        "{}: {}; the node uses this disk anyway, because too few other nodes have complete data",
-        node.self(),
-        reason());
-    lossAccepted = true;
-    node.memberDisks.setOwnDoubt(Optional.empty(), node.storage);
-    witnesses.queryAll(true);
-    evaluate();
   }
 }

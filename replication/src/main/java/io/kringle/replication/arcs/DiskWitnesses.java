@@ -3,7 +3,6 @@ package io.kringle.replication.arcs;
 import io.kringle.common.Timer;
 import io.kringle.replication.context.MemberDisks.Disk;
 import io.kringle.replication.context.ReplicationContext;
-import io.kringle.replication.messages.DiskIntegrity;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Peer;
@@ -11,15 +10,14 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Asks Raft peers how many writes this node's disk once held, and counts their replies for {@link
- * DiskCheck}. The witnesses are the voters of this node's groups, and while in doubt also their
- * leaders. Counting the voters of a group queries all new ones concurrently.
+ * DiskCheck}. The witnesses are the voters of this node's groups. Counting the voters of a group
+ * queries all new ones concurrently.
  */
 final class DiskWitnesses {
   private static final long MIN_RETRY_MILLIS = 300;
@@ -35,17 +33,7 @@ final class DiskWitnesses {
   private Timer timer = Timer.NONE;
   private long timeout = MIN_RETRY_MILLIS;
 
-  /** A queried peer, its disk's state, and the arcs it leads that can spare this node. */
-  private record Witness(
-      Peer peer, long sentAt, Optional<DiskIntegrity> answer, List<Long> sparing) {
-    boolean hasReplied() {
-      return answer.isPresent();
-    }
-
-    boolean is(DiskIntegrity integrity) {
-      return answer.filter(integrity::equals).isPresent();
-    }
-  }
+  private record Witness(Peer peer, long sentAt, boolean hasReplied) {}
 
   /** {@code retry} runs some time after a query, and must call {@link #beginRound}. */
   DiskWitnesses(ReplicationContext node, Supplier<DiskMessage> notice, Runnable retry) {
@@ -61,22 +49,21 @@ final class DiskWitnesses {
     witnesses.values().removeIf(each -> !matters.test(each.peer()));
   }
 
-  void stop() {
-    timer.cancel();
-  }
-
   /** Queries a peer, unless it is a witness already. */
-  void add(Peer peer) {
-    Witness witness = new Witness(peer, node.world.now(), Optional.empty(), List.of());
+  private void add(Peer peer) {
+    Witness witness = new Witness(peer, node.world.now(), false);
     if (witnesses.putIfAbsent(Disk.of(peer), witness) == null) {
       query(witness);
     }
   }
 
-  void queryAll(boolean evenIfReplied) {
-    witnesses.values().stream()
-        .filter(each -> evenIfReplied || !each.hasReplied())
-        .forEach(this::query);
+  void queryAll() {
+    witnesses.values().stream().filter(each -> !each.hasReplied()).forEach(this::query);
+  }
+
+  /** Sends a changed notice to all witnesses, without awaiting replies. */
+  void tellAll() {
+    witnesses.values().forEach(each -> node.transmit(each.peer(), notice.get()));
   }
 
   /** Asks a peer that has just restarted again, unless it has replied. */
@@ -96,11 +83,9 @@ final class DiskWitnesses {
   }
 
   /** Records a reply; returns whether its sender is a witness. */
-  boolean replied(Peer from, DiskMessage.RestartReply reply) {
+  boolean replied(Peer from) {
     witnesses.computeIfPresent(
-        Disk.of(from),
-        (name, old) ->
-            new Witness(old.peer(), old.sentAt(), Optional.of(reply.disk()), reply.sparing()));
+        Disk.of(from), (name, old) -> new Witness(old.peer(), old.sentAt(), true));
     return witnesses.containsKey(Disk.of(from));
   }
 
@@ -124,22 +109,5 @@ final class DiskWitnesses {
   boolean hasMajority(Configuration group) {
     int own = group.votes(node.self()) ? 1 : 0;
     return others(group).filter(Witness::hasReplied).count() + own >= group.majority();
-  }
-
-  /** Whether the other voters with intact disks are a majority. */
-  boolean areSound(Configuration group) {
-    return others(group).filter(each -> each.is(DiskIntegrity.SOUND)).count() >= group.majority();
-  }
-
-  /** Whether the other voters that are not known to be in doubt are a majority. */
-  boolean mayBeSound(Configuration group) {
-    return others(group).filter(each -> !each.is(DiskIntegrity.DOUBTED)).count()
-        >= group.majority();
-  }
-
-  /** Whether the leader of an arc has an intact disk, and can spare this node. */
-  boolean canSpare(long arc) {
-    return witnesses.values().stream()
-        .anyMatch(each -> each.is(DiskIntegrity.SOUND) && each.sparing().contains(arc));
   }
 }

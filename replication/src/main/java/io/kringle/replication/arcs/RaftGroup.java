@@ -25,8 +25,10 @@ import io.kringle.replication.raft.Election;
 import io.kringle.replication.raft.Follower;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.raft.LogApplier;
+import io.kringle.replication.raft.Mandate;
 import io.kringle.replication.raft.MessageDispatcher;
 import io.kringle.replication.raft.RecordConsistency;
+import io.kringle.replication.raft.Reinstatement;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.raft.RoleTransitions;
 import io.kringle.replication.raft.SkippedArc;
@@ -66,6 +68,7 @@ public final class RaftGroup implements RoleTransitions {
   private final Repair repair;
   private final Audit audit;
   final Follower follower;
+  final Reinstatement reinstatement;
   private final SnapshotReceiver receiver;
 
   /** Both are present while this node leads. */
@@ -88,6 +91,7 @@ public final class RaftGroup implements RoleTransitions {
     this.election = new Election(replica, this);
     this.repair = new Repair(replica, applier, consistency, election);
     this.audit = new Audit(replica, consistency, this::audited);
+    this.reinstatement = new Reinstatement(replica);
     this.follower = new Follower(replica, this, applier, consistency);
     this.receiver = new SnapshotReceiver(replica, follower, applier, consistency, repair);
     this.availability = new Availability(this);
@@ -99,6 +103,7 @@ public final class RaftGroup implements RoleTransitions {
   private void listen() {
     election.listen(inbox);
     follower.listen(inbox);
+    reinstatement.listen(inbox);
     receiver.listen(inbox);
     repair.listen(inbox);
     absenceNotices.listen(inbox);
@@ -114,6 +119,21 @@ public final class RaftGroup implements RoleTransitions {
   public void recover() {
     replica.recover();
     consistency.lost();
+    election.restarted();
+  }
+
+  /** Gives up any role, because the node has learned that its disk has lost writes. */
+  void lostWrites() {
+    reinstatement.cancel();
+    if (replica.isAlive()) {
+      follow(replica.term(), Optional.empty());
+    }
+  }
+
+  /** Stops serving, but keeps the data, because a later lineage of the arc exists. */
+  void superseded() {
+    replica.diverged();
+    follow(replica.term(), Optional.empty());
   }
 
   /** Returns the leadership, while this node leads. */
@@ -178,15 +198,15 @@ public final class RaftGroup implements RoleTransitions {
   }
 
   @Override
-  public void beginTerm() {
-    replica.enterTerm(replica.term() + 1);
+  public void beginTerm(long term) {
+    replica.enterTerm(term);
     replica.voteFor(node.self());
     replica.follow(Optional.empty());
     follower.forgetTerm();
   }
 
   @Override
-  public void lead(boolean rollsBack) {
+  public void lead(Mandate mandate) {
     replica.follow(Optional.of(node.self()));
     for (long index = replica.commit() + 1; index <= replica.log.last(); index++) {
       replica.clock.advanceTo(replica.log.entry(index).time());
@@ -199,13 +219,15 @@ public final class RaftGroup implements RoleTransitions {
             applier,
             consistency,
             member -> new SnapshotSender(replica, applier, transfers, member),
-            lead -> new MembershipChanger(replica, lead));
+            lead -> new MembershipChanger(replica, lead),
+            mandate);
     ArcLeader leader = new ArcLeader(replica, leadership, audit, subjects.duties);
     leading = Optional.of(leadership);
     serving = Optional.of(leader);
     leadership.begin();
+    reinstatement.expectAt(leadership.ownStart());
     leader.begin();
-    if (rollsBack) {
+    if (mandate == Mandate.ROLLBACK) {
       leadership.rollBack();
     }
   }
@@ -263,6 +285,7 @@ public final class RaftGroup implements RoleTransitions {
   private final class AppliedEvents implements LogApplier.Listener {
     @Override
     public void applied() {
+      reinstatement.applied();
       if (serving.isPresent()) {
         serving.get().applied();
       }
@@ -303,6 +326,12 @@ public final class RaftGroup implements RoleTransitions {
     public void merged(long index, Entry.CommitMerge entry, Configuration before) {
       leadership().ifPresent(Leadership::broadcastCommit);
       node.replicas.merge(PastMerge.by(replica.arc, index, entry, before), entry);
+    }
+
+    @Override
+    public void resumed(Entry.Resume entry) {
+      leadership().ifPresent(Leadership::broadcastCommit);
+      node.replicas.resume(replica.arc, entry.fence());
     }
 
     @Override

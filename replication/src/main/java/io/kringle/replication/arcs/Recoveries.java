@@ -11,6 +11,7 @@ import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Arc;
@@ -125,19 +126,21 @@ public final class Recoveries {
       survey.done().accept(Result.failed(Failure.Kind.UNAVAILABLE, reason));
       return;
     }
-    Recovery found = new RecoverySurvey(group, List.copyOf(survey.answers().values())).result();
+    RecoverySurvey answers = new RecoverySurvey(group, List.copyOf(survey.answers().values()));
+    Recovery found = answers.result();
     boolean isEnough =
         survey.consent() == RecoveryConsent.LOSE_RECORDS
             || (survey.consent() == RecoveryConsent.LOSE_WRITES && found.complete());
     if (isEnough && found.obstacles().isEmpty()) {
-      forceRecovery(group, found, survey.done());
+      forceRecovery(group, found, answers.highestGeneration(), survey.done());
     } else {
       survey.done().accept(Result.ok(found));
     }
   }
 
   /** Treats the whole log as committed: no majority is left that could decide otherwise. */
-  private void forceRecovery(RaftGroup group, Recovery found, Consumer<Result<Recovery>> done) {
+  private void forceRecovery(
+      RaftGroup group, Recovery found, long generation, Consumer<Result<Recovery>> done) {
     Replica replica = group.replica;
     LOG.warn(
         "Recovering {} from this replica alone, because the majority is lost. Its Raft log ends at"
@@ -158,7 +161,12 @@ public final class Recoveries {
       return;
     }
     Configuration alone =
-        replica.configuration().recovered(replica.arc, node.self(), node.world.random());
+        replica
+            .configuration()
+            .recovered(
+                RecoveryFence.by(
+                    replica.arc, replica.configuration(), generation, node.world.random()),
+                node.self());
     Batch batch = node.storage.batch();
     if (!found.complete()) {
       group.subjects.menders.forEach(mender -> mender.accept(replica, batch));
@@ -167,7 +175,9 @@ public final class Recoveries {
         group,
         replica.meta().recovered(alone),
         batch,
+        true,
         result -> done.accept(result.map(stored -> found.asRecovered())));
+    node.doubts.clear(alone.arc());
     node.counters.recovered++;
     node.world.report(
         replica
@@ -176,8 +186,33 @@ public final class Recoveries {
             .with("term", found.lastTerm()));
   }
 
+  /**
+   * Continues a replica in the lineage that its {@link Entry.Resume} starts. Records that were
+   * copied from a replica that was further on may reflect lost entries, and are copied again.
+   */
+  public void resume(RaftGroup group, RecoveryFence fence) {
+    Replica replica = group.replica;
+    Configuration resumed = replica.configurations.applied().resumed(fence);
+    LOG.warn(
+        "{} resumes from the best log that is left, and may have lost acknowledged writes: most of"
+            + " its replicas had lost their latest ones",
+        group);
+    node.world.report(replica.event("arc-resumed").with("index", replica.applied()));
+    Batch batch = node.storage.batch();
+    ArcMeta meta = replica.meta().recovered(resumed);
+    if (replica.copied() >= replica.applied()) {
+      node.keyIndex.removeRecords(batch, resumed.arc());
+      meta = ArcMeta.awaitingSnapshot(resumed, meta.term());
+    }
+    replace(group, meta, batch, replica.isLeader(), result -> {});
+    if (group.reinstatement.isExpected()) {
+      node.doubts.clear(resumed.arc());
+    }
+  }
+
   /** Replaces a replica with a new one of the same arc, and keeps the records. */
-  private void replace(RaftGroup group, ArcMeta meta, Batch batch, Consumer<Result<Void>> done) {
+  private void replace(
+      RaftGroup group, ArcMeta meta, Batch batch, boolean campaigns, Consumer<Result<Void>> done) {
     long arc = group.replica.arc;
     group.retire();
     node.dataReplaced(meta.configuration().arc());
@@ -185,11 +220,12 @@ public final class Recoveries {
     batch.putMeta(arc, Bytes.of(node.codec.encode(meta)));
     node.replicas.forget(arc);
     RaftGroup other = adoption.adopt(arc, meta);
+    other.election.begin();
     node.storage.commit(
         batch,
         result -> {
           other.replica.checked(result);
-          if (other.replica.isAlive()) {
+          if (other.replica.isAlive() && campaigns) {
             other.election.campaignNow();
           }
           done.accept(result);

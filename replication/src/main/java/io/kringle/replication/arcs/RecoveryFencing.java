@@ -46,6 +46,12 @@ public final class RecoveryFencing {
     if (message.generation() == 0 || theirs == ours) {
       return true;
     }
+    if (theirs > ours
+        && message instanceof MemberMessage.Removed removed
+        && removed.merge().isPresent()) {
+      // The sender has no replica of this arc any more. Its generation makes this a mere hint.
+      return true;
+    }
     if (theirs < ours) {
       announce(group, from);
     } else {
@@ -57,7 +63,10 @@ public final class RecoveryFencing {
     return false;
   }
 
-  /** Answers a message about an unknown arc whose ids have been declared empty since. */
+  /**
+   * Answers a message about an unknown arc whose ids have been declared empty since, or which a
+   * local replica has wrongly taken over from an old copy. Its leader then overrules that replica.
+   */
   public void onUnknownArc(Peer from, ReplicationMessage message) {
     Optional<Id> id = Optional.empty();
     if (message instanceof MemberMessage.StaleCheck check) {
@@ -67,7 +76,7 @@ public final class RecoveryFencing {
     }
     for (RaftGroup group : groups.values()) {
       if (id.filter(group.replica.range()::contains).isPresent()
-          && hasEmptied(group, message.generation())) {
+          && (hasEmptied(group, message.generation()) || isOutdatedBy(group, message))) {
         announce(group, from);
       }
     }
@@ -79,6 +88,14 @@ public final class RecoveryFencing {
 
   private static boolean hasEmptied(RaftGroup group, long generation) {
     return fence(group).filter(fence -> fence.hasEmptied(generation)).isPresent();
+  }
+
+  private static boolean isOutdatedBy(RaftGroup group, ReplicationMessage message) {
+    return message instanceof SnapshotMessage.InstallSnapshot offer
+        && fence(group)
+            .filter(fence -> fence.isAbove(offer.generation()))
+            .filter(fence -> fence.isOutdatedBy(offer.configuration()))
+            .isPresent();
   }
 
   private void announce(RaftGroup group, Peer other) {
@@ -128,6 +145,11 @@ public final class RecoveryFencing {
    */
   public void received(Peer from, RecoveryMessage.Recovered recovered) {
     RecoveryFence fence = recovered.fence();
+    RaftGroup resumed = groups.get(fence.arc());
+    if (resumed != null && resumed.replica.isAlive() && verification.isKnown(resumed, from)) {
+      // The sender has applied the entry, and may be the only one that knows of its commit.
+      resumed.applier.applyKnown(fence);
+    }
     for (RaftGroup group : List.copyOf(groups.values())) {
       boolean isSame = group.replica.arc == recovered.arc();
       boolean isPart =

@@ -102,7 +102,7 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
     if (own.broken()) {
       obstacles.add("the disk of this node has failed");
     }
-    if (!RecoveryFence.mayFollow(own.generation())) {
+    if (!RecoveryFence.mayFollow(highestGeneration())) {
       obstacles.add(
           "the arc (key range) cannot be recovered again: it has reached the maximum number of"
               + " forced recoveries");
@@ -124,10 +124,24 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
     return obstacles;
   }
 
-  /** Reports a newer configuration that this replica has missed. */
+  /** Returns the highest generation that a surveyed node has of these ids. */
+  long highestGeneration() {
+    return answers.stream()
+        .flatMap(answer -> answer.replicas().stream())
+        .mapToLong(ReplicaInfo::generation)
+        .reduce(group.replica.generation(), Math::max);
+  }
+
+  /**
+   * Reports a newer configuration that this replica has missed. A later lineage does not count
+   * where it lacks the records.
+   */
   private static Optional<String> newer(Response answer, ReplicaInfo own) {
     return answer.replicas().stream()
         .filter(held -> held.generation() > own.generation())
+        .filter(
+            held ->
+                held.complete() || RecoveryFence.isSameLineage(held.generation(), own.generation()))
         .findFirst()
         .map(
             held ->
@@ -142,7 +156,9 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
     boolean anyComplete = false;
     for (Peer voter : now.voters()) {
       Optional<ReplicaInfo> held =
-          held(voter).filter(each -> !each.broken() && !group.availability.isBarred(voter));
+          held(voter)
+              .filter(each -> !each.broken() && !group.availability.isBarred(voter))
+              .filter(each -> RecoveryFence.isSameLineage(each.generation(), now.generation()));
       held.ifPresent(each -> there.add(voter));
       anyComplete |= held.filter(ReplicaInfo::complete).isPresent();
     }

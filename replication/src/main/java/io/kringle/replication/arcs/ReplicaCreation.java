@@ -1,5 +1,6 @@
 package io.kringle.replication.arcs;
 
+import io.kringle.replication.Integrity;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.context.ReplicationContext;
@@ -11,8 +12,8 @@ import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.PastMerge;
-import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RemovedReplica;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
@@ -66,8 +67,11 @@ public record ReplicaCreation(
               Optional.empty(),
               false,
               Optional.empty()));
-    } else if (message instanceof ElectionMessage.RequestVote) {
+    } else if (message instanceof ElectionMessage.RequestVote request) {
       checkThoseLedBy(from);
+      if (node.doubts.of(Arc.CIRCLE) != Integrity.INTACT) {
+        voteWithoutLog(from, request);
+      }
     } else if (message instanceof MemberMessage.Leave && node.ring.leafSet().contains(from.id())) {
       node.leavingPeers.add(from, node.world.now());
     } else if (message instanceof MemberMessage.Away away
@@ -76,6 +80,18 @@ public record ReplicaCreation(
         && node.ring.leafSet().contains(from.id())) {
       node.absences.add(from, Duration.ofMillis(away.millis()), node.world.now());
     }
+  }
+
+  /**
+   * Grants a vote for a node that may have lost its replica, or has only one of an earlier lineage.
+   * The vote need not be stored: it decides nothing without those of enough intact replicas, or of
+   * all other voters.
+   */
+  public void voteWithoutLog(Peer candidate, ElectionMessage.RequestVote request) {
+    node.send(
+        candidate,
+        new ElectionMessage.VoteReply(
+            request.arc(), 0, 0, request.pre(), request.term(), true, true, Optional.empty()));
   }
 
   /**
@@ -119,7 +135,7 @@ public record ReplicaCreation(
       boolean isInPlace =
           check.from().filter(committed.arc()::contains).isPresent()
               && committed.generation() > check.generation()
-              && RecoveryFence.isSameLineage(committed.generation(), check.generation());
+              && committed.fence().filter(fence -> fence.hasEmptied(check.generation())).isEmpty();
       boolean isOfMerge = merge.filter(each -> each.number() == group.replica.arc).isPresent();
       if (isInPlace && !isOfMerge && !group.replica.isInstalling()) {
         long term = group.replica.term();

@@ -2,6 +2,7 @@ package io.kringle.replication.arcs;
 
 import io.kringle.common.BoundedMap;
 import io.kringle.common.io.Logs;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.LogMessage;
@@ -225,12 +226,22 @@ public final class SenderVerification {
           group,
           report.by());
       group.setAside(fence.get().generation());
+    } else if (fence.isPresent()
+        && fence.get().isOutdatedBy(group.replica.configurations.applied())) {
+      group.leadership().ifPresent(lead -> lead.resumeAbove(fence.get().generation()));
+    } else if (fence.isPresent() && report.reply().leaderless()) {
+      // Only a leader shows that the new lineage still has the data.
+      group.superseded();
     } else if (fence.isPresent()) {
       LOG.warn(
           "Discarding the local replica of {}: its key range was recovered from another replica"
               + " after losing its majority, as reported by {}",
           group,
           report.by());
+      if (group.replica.integrity() == Integrity.DIVERGED) {
+        // Its log cannot tell which arcs were split off meanwhile, and those may need its vote.
+        node.doubts.cast(group.replica.range());
+      }
       group.discard(splits, fence.get().generation());
     } else if (successor.isPresent()) {
       node.replicas.merged(successor.get(), group.replica.arc, splits);

@@ -86,6 +86,7 @@ public record EmptyArcs(ReplicationContext node, RaftGroups groups) {
 
     LOG.warn("Declaring the key range {} empty, because it has lost all its replicas", range);
     node.dataReplaced(range);
+    node.doubts.clear(range);
     node.replicas.begin(request.arc(), ArcMeta.startingAt(alone, first, first, marks, 0), true);
     node.counters.recovered++;
   }

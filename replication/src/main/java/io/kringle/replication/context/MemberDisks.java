@@ -35,9 +35,6 @@ public final class MemberDisks {
   private final Map<Disk, Known> durable = new TreeMap<>(ORDER);
   private boolean changed;
 
-  /** The unresolved loss of this node's own disk: see {@link DiskReport.All}. */
-  private Optional<DiskState> doubted = Optional.empty();
-
   private List<SpaceCharge> charges = List.of();
 
   /** A node with one disk, at any address. */
@@ -62,7 +59,7 @@ public final class MemberDisks {
       known.put(new Disk(each.id(), each.incarnation()), before);
     }
     durable.putAll(known);
-    doubted = stored.doubted();
+
     charges = stored.charges();
   }
 
@@ -70,23 +67,6 @@ public final class MemberDisks {
   public void setCharges(List<SpaceCharge> current) {
     changed |= !current.equals(charges);
     charges = current;
-  }
-
-  /**
-   * Persists that this node's disk has lost writes, so that later writes cannot hide the loss after
-   * a restart.
-   *
-   * @param state the disk's sequence number and the one that others know; empty once resolved
-   */
-  public void setOwnDoubt(Optional<DiskState> state, ArcStorage storage) {
-    doubted = state;
-    changed = true;
-    save(storage);
-  }
-
-  /** Returns the unresolved loss of this node's disk, possibly from before a restart. */
-  public Optional<DiskState> ownDoubt() {
-    return doubted;
   }
 
   /**
@@ -112,11 +92,13 @@ public final class MemberDisks {
     return Optional.empty();
   }
 
-  /** Records that a member continues despite lost writes. */
-  public void acceptLoss(Peer from, DiskState state) {
-    if (known.containsKey(Disk.of(from))) {
-      put(Disk.of(from), state);
+  /** Whether a member's sequence number has jumped, as it does once the member knows of a loss. */
+  public boolean hasJumped(Peer member, DiskState state) {
+    if (state.start() < Doubts.JUMP) {
+      return false;
     }
+    Known before = known.get(Disk.of(member));
+    return before != null && state.start() - before.sequence() >= Doubts.JUMP / 2;
   }
 
   /** Merges a second-hand report, if it is newer. */
@@ -164,7 +146,7 @@ public final class MemberDisks {
     List<DiskReport> all =
         known.entrySet().stream().map(each -> entry(each.getKey(), each.getValue())).toList();
     ArcStorage.Batch batch = storage.batch();
-    batch.putMeta(META_KEY, Bytes.of(codec.encode(new DiskReport.All(all, doubted, charges))));
+    batch.putMeta(META_KEY, Bytes.of(codec.encode(new DiskReport.All(all, charges))));
     Map<Disk, Known> written = new TreeMap<>(ORDER);
     written.putAll(known);
     storage.commitAhead(

@@ -14,6 +14,7 @@ import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Merging;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -48,7 +49,7 @@ public final class ReplicationContext extends RequestContext {
   public final RemovedReplicas removedReplicas;
   public final MemberLiveness liveness;
   public final MemberDisks memberDisks;
-  public final DoubtedMembers doubtedMembers = new DoubtedMembers(this);
+  public final Doubts doubts;
 
   /** The peers that are leaving permanently, possibly including this node. */
   public final LeavingPeers leavingPeers = new LeavingPeers();
@@ -97,6 +98,9 @@ public final class ReplicationContext extends RequestContext {
 
     /** Carries out a merge that the local replica of the left arc has just applied. */
     void merge(PastMerge merge, Entry.CommitMerge entry);
+
+    /** Starts the lineage of the {@link Entry.Resume} that a replica has just applied. */
+    void resume(long arc, RecoveryFence fence);
 
     /** Handles the news that {@code arc}, with these past splits, was merged. */
     void merged(PastMerge merge, long arc, List<PastSplit> splits);
@@ -147,6 +151,7 @@ public final class ReplicationContext extends RequestContext {
     this.leaderMemory = new LeaderMemory(world);
     this.removedReplicas = new RemovedReplicas(codec);
     this.liveness = new MemberLiveness(ring);
+    this.doubts = new Doubts(storage, codec);
     this.memberDisks = new MemberDisks(codec, replicas::isGroupMember);
   }
 

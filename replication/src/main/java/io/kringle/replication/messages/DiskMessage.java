@@ -1,7 +1,6 @@
 package io.kringle.replication.messages;
 
 import io.kringle.common.Ranges;
-import io.kringle.replication.ArcStorage;
 import io.kringle.replication.messages.stored.DiskReport;
 import java.util.List;
 
@@ -26,13 +25,9 @@ public sealed interface DiskMessage extends ReplicationMessage {
    * Announces a restart, and requests the sender's highest known storage sequence number.
    *
    * @param bootId drawn at random at each start
-   * @param start the {@link ArcStorage#sequence} at the start
-   * @param lossAccepted whether the sender continues despite lost writes
-   * @param doubted whether the sender does not vote because of lost writes; repeated every few
-   *     seconds while that lasts
+   * @param start the sequence number at the start
    */
-  record RestartNotice(long bootId, long start, boolean lossAccepted, boolean doubted)
-      implements DiskMessage {
+  record RestartNotice(long bootId, long start) implements DiskMessage {
     public RestartNotice {
       Ranges.notNegative("a sequence number", start);
     }
@@ -44,19 +39,10 @@ public sealed interface DiskMessage extends ReplicationMessage {
    * @param bootId of the receiver
    * @param sequence the receiver's sequence number before its restart, if it restarted with less;
    *     else 0
-   * @param disk the integrity of the sender's own disk
-   * @param sparing at most {@value #MAX_SPARING} arcs that the sender leads and that can spare the
-   *     receiver's records; empty if nothing was lost
    */
-  record RestartReply(long bootId, long sequence, DiskIntegrity disk, List<Long> sparing)
-      implements DiskMessage {
-    /** Far more arcs than two nodes share in a ring of any size. */
-    public static final int MAX_SPARING = 1_024;
-
+  record RestartReply(long bootId, long sequence) implements DiskMessage {
     public RestartReply {
       Ranges.notNegative("a sequence number", sequence);
-      Ranges.atMost("the number of arcs", MAX_SPARING, sparing.size());
-      sparing = List.copyOf(sparing);
     }
   }
 

@@ -36,7 +36,11 @@ public sealed interface ElectionMessage extends ReplicationMessage {
     }
   }
 
-  /** Answers a {@link RequestVote} for the term {@code asked}. */
+  /**
+   * Answers a {@link RequestVote} for the term {@code asked}.
+   *
+   * @param restarted whether the sender has not voted since its node has started
+   */
   record VoteReply(
       long arc,
       long generation,
@@ -44,6 +48,7 @@ public sealed interface ElectionMessage extends ReplicationMessage {
       boolean pre,
       long asked,
       boolean granted,
+      boolean restarted,
       Optional<DiskState> disk)
       implements ElectionMessage, Promise {
     public VoteReply {
@@ -53,7 +58,8 @@ public sealed interface ElectionMessage extends ReplicationMessage {
 
     @Override
     public VoteReply on(DiskState state) {
-      return new VoteReply(arc, generation, term, pre, asked, granted, Optional.of(state));
+      return new VoteReply(
+          arc, generation, term, pre, asked, granted, restarted, Optional.of(state));
     }
   }
 

@@ -75,6 +75,20 @@ public sealed interface LogMessage extends ReplicationMessage {
   }
 
   /**
+   * Tells a member that has lost writes when it is intact again.
+   *
+   * @param bootId from the member's {@link DiskState}
+   * @param index the member has everything that it may have promised once it has applied this
+   */
+  record Reinstate(long arc, long generation, long term, long bootId, long index)
+      implements LogMessage {
+    public Reinstate {
+      FieldRanges.sameLineage(generation, term);
+      Ranges.notNegative("an index", index);
+    }
+  }
+
+  /**
    * Answers an {@link Append}, once the acknowledged entries are durable.
    *
    * @param accepted whether the log matches up to {@code index}; if not, {@code index} is the next

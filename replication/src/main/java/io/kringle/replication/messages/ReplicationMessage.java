@@ -1,5 +1,6 @@
 package io.kringle.replication.messages;
 
+import io.kringle.replication.Integrity;
 import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.ring.Links;
 import java.util.Optional;
@@ -22,5 +23,10 @@ public interface ReplicationMessage extends Links.DirectMessage {
     Optional<DiskState> disk();
 
     Promise on(DiskState disk);
+
+    /** Returns the integrity of the sender's replica. */
+    default Integrity integrity() {
+      return disk().isPresent() ? disk().get().integrity() : Integrity.INTACT;
+    }
   }
 }

@@ -9,6 +9,7 @@ import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Merging;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.requests.OperationServer;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -59,6 +60,11 @@ final class NoReplicas implements Supplier<OperationServer> {
 
     @Override
     public void merge(PastMerge merge, Entry.CommitMerge entry) {
+      throw noReplica();
+    }
+
+    @Override
+    public void resume(long arc, RecoveryFence fence) {
       throw noReplica();
     }
 

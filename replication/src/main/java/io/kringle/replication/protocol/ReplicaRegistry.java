@@ -8,6 +8,7 @@ import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Merging;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -48,6 +49,12 @@ record ReplicaRegistry(Replication replication) implements ReplicationContext.Re
   @Override
   public void merge(PastMerge merge, Entry.CommitMerge entry) {
     replication.merges.apply(merge, entry);
+  }
+
+  @Override
+  public void resume(long arc, RecoveryFence fence) {
+    replication.recoveries.resume(
+        Objects.requireNonNull(replication.groups.byArc().get(arc)), fence);
   }
 
   @Override

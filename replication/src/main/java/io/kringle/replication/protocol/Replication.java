@@ -1,11 +1,13 @@
 package io.kringle.replication.protocol;
 
 import io.kringle.RecoveryConsent;
+import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Backups;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
@@ -40,13 +42,16 @@ import io.kringle.replication.backup.SetAsideReplica;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.context.RequestContext;
 import io.kringle.replication.messages.DiskMessage;
+import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.messages.stored.AppliedEntries;
 import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.DiskReport;
+import io.kringle.replication.messages.stored.LostWrites;
 import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.requests.OperationClient;
@@ -92,7 +97,7 @@ public final class Replication {
   final Merges merges;
   private final Merger merger;
   private final RecoveryFencing fencing;
-  private final Recoveries recoveries;
+  final Recoveries recoveries;
   private final Handover handover;
   private final InitialReplicas initialReplicas;
   private final DiskGossip diskGossip;
@@ -118,7 +123,7 @@ public final class Replication {
     this.staleReplicas = new StaleReplicaCheck(node, groups.byArc());
     this.verification = new SenderVerification(node, staleReplicas);
     this.laterVoters = new NewerVoterSets(node);
-    this.diskCheck = new DiskCheck(node, groups.all(), laterVoters::of);
+    this.diskCheck = new DiskCheck(node, groups.byArc(), laterVoters::of);
     this.peerDisks = new PeerDiskCheck(node, groups.all(), diskCheck);
     node.setPromiseGate(diskCheck);
     this.server = new OperationServer(node, groups);
@@ -147,12 +152,17 @@ public final class Replication {
   public void start() {
     node.keyIndex.load();
     node.dataReplaced(Arc.CIRCLE);
+    List<AppliedEntries.Position> applied = List.of();
     for (ArcStorage.Meta stored : node.storage.metas()) {
       Message meta = node.codec.decode(stored.meta().array());
       if (meta instanceof RemovedReplica removed) {
         node.removedReplicas.restore(stored.arc(), removed);
       } else if (meta instanceof SetAsideReplica kept) {
         subjects.setAside().restore(stored.arc(), kept);
+      } else if (meta instanceof LostWrites lost) {
+        node.doubts.restore(lost);
+      } else if (meta instanceof AppliedEntries entries) {
+        applied = entries.positions();
       } else if (meta instanceof DiskReport.All heard) {
         node.memberDisks.restore(heard);
         node.spaceShares.restore(heard.charges());
@@ -162,6 +172,7 @@ public final class Replication {
         group.election.begin();
       }
     }
+    trackApplied(applied);
     diskCheck.begin();
     initialReplicas.begin();
     hasStarted = true;
@@ -171,6 +182,19 @@ public final class Replication {
     node.ring.listen(merger);
     spaceMonitor.start();
     node.world.after(TICK, this::tick);
+  }
+
+  private void trackApplied(List<AppliedEntries.Position> stored) {
+    for (AppliedEntries.Position position : stored) {
+      Optional.ofNullable(groups.byArc().get(position.arc()))
+          .ifPresent(group -> group.replica.appliedBefore(position));
+    }
+    node.storage.writeBeforeReplayable(
+        AppliedEntries.META_KEY,
+        () -> {
+          var positions = groups.all().stream().map(group -> group.replica.lastApplied()).toList();
+          return Bytes.of(node.codec.encode(new AppliedEntries(positions)));
+        });
   }
 
   /** Whether this node has any replica. */
@@ -188,6 +212,7 @@ public final class Replication {
       throw new IllegalStateException(
           "cannot bootstrap a new ring: this node already has replicas");
     }
+    node.doubts.clear(Arc.CIRCLE);
     Configuration alone = Configuration.first(Arc.CIRCLE, node.self());
     ArcMeta meta = ArcMeta.startingAt(alone, 0, 0, ArcMarks.NONE, 0);
     adopt(FIRST_ARC, meta).election.campaignNow();
@@ -226,22 +251,18 @@ public final class Replication {
       fencing.onUnknownArc(from, message);
       creation.received(from, message);
     } else if (fencing.isSameLineage(group, from, message)) {
+      if (message instanceof ReplicationMessage.Promise promise) {
+        group.availability.heard(from, promise.integrity());
+      }
       verification.received(group, from, message);
       if (diskCheck.isStalled(group.replica.arc) && verification.isKnown(group, from)) {
         laterVoters.query(group, from);
       }
+    } else if (message instanceof ElectionMessage.RequestVote request
+        && request.generation() > group.replica.generation()
+        && group.replica.integrity() == Integrity.DIVERGED) {
+      creation.voteWithoutLog(from, request);
     }
-  }
-
-  /**
-   * Sets the listener for a disk that is an old copy or has lost promised writes, while the other
-   * members have everything. The node must then restart as a new, empty member, and makes no
-   * promises until then.
-   *
-   * @param listener called at most once, with the reason; without a listener, a step throws
-   */
-  public void onOutdated(Consumer<String> listener) {
-    diskCheck.onOutdated(listener);
   }
 
   /**
@@ -269,9 +290,14 @@ public final class Replication {
     return node.storage.slowCommits();
   }
 
-  /** Describes the problem that keeps this node's disk from being used, if any. */
+  /** Describes why this node's votes do not count, while it recovers from lost writes. */
   public Optional<String> diskProblem() {
     return diskCheck.problem();
+  }
+
+  /** Returns what this node adds to its storage's sequence number; it rises with each loss. */
+  public long sequenceOffset() {
+    return node.doubts.offset();
   }
 
   /** Returns another node's highest storage sequence number that is persisted here, or 0. */
@@ -326,6 +352,9 @@ public final class Replication {
     for (RaftGroup group : List.copyOf(groups.all())) {
       if (group.replica.isAlive()) {
         group.election.checkLeader();
+        if (group.replica.integrity() != Integrity.INTACT) {
+          group.election.askForHeartbeat();
+        }
         group.leadership().ifPresent(Leadership::reconcile);
         group.availability.probe();
         group.availability.check();
@@ -393,15 +422,7 @@ public final class Replication {
    *     OVERLOADED} during another survey
    */
   public void recover(long arc, RecoveryConsent consent, Consumer<Result<Recovery>> done) {
-    recoveries.recover(
-        arc,
-        consent,
-        result -> {
-          if (result instanceof Result.Ok<Recovery> ok && ok.value().recovered()) {
-            diskCheck.accept();
-          }
-          done.accept(result);
-        });
+    recoveries.recover(arc, consent, done);
   }
 
   /** Returns the local arcs that no leader currently serves, ordered by number. */

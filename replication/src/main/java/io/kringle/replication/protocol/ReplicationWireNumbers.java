@@ -22,6 +22,7 @@ import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.RepairMessage;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.AppliedEntries;
 import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Attachment;
@@ -33,6 +34,7 @@ import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
+import io.kringle.replication.messages.stored.LostWrites;
 import io.kringle.replication.messages.stored.Merging;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.PastMerge;
@@ -180,7 +182,8 @@ public final class ReplicationWireNumbers {
         .addCarried(194, ClientMessage.ConfigurationReply.class)
         .add(195, DiskMessage.RestartNotice.class)
         .add(196, DiskMessage.RestartReply.class)
-        .add(170, DiskMessage.DiskReports.class);
+        .add(170, DiskMessage.DiskReports.class)
+        .add(169, LogMessage.Reinstate.class);
   }
 
   private static void registerStored(Schema schema) {
@@ -225,6 +228,11 @@ public final class ReplicationWireNumbers {
         .add(321, Epochs.class)
         .addCarried(500, Receipt.class)
         .add(508, Intent.class)
-        .add(527, Attachment.class);
+        .add(527, Attachment.class)
+        .addCarried(161, Entry.Resume.class)
+        .addCarried(545, LostWrites.class)
+        .add(546, LostWrites.Border.class)
+        .addCarried(547, AppliedEntries.class)
+        .add(548, AppliedEntries.Position.class);
   }
 }

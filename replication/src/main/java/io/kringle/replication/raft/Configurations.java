@@ -39,6 +39,11 @@ public final class Configurations {
     return known.get(known.size() - 1).index();
   }
 
+  /** Returns the indexes of the changes that are not applied yet. */
+  List<Long> unappliedIndexes() {
+    return known.stream().skip(1).map(At::index).toList();
+  }
+
   /** Returns the previous configuration, if the latest is the only uncommitted one. */
   Optional<Configuration> beforeTheOnlyOneAfter(long commit) {
     int before = known.size() - 2;

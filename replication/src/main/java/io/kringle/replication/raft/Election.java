@@ -1,6 +1,7 @@
 package io.kringle.replication.raft;
 
 import io.kringle.common.Timer;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.ElectionMessage.Ping;
@@ -15,6 +16,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Runs Raft elections (Ongaro, Ousterhout 2014, section 5.2) with pre-vote (Ongaro 2014, section
@@ -23,6 +26,9 @@ import java.util.Optional;
  *
  * <p>A voter that is bound by its leader's {@linkplain LeaseGrant lease} defers its reply to a
  * candidate until the lease ends, which saves a retry. It does not campaign earlier either.
+ *
+ * <p>A voter that has lost writes may approve of a log that lacks what it has acknowledged. So an
+ * election needs enough intact voters, or else all voters: see {@link Mandate}.
  */
 public final class Election {
   private static final long MIN_WAIT_MILLIS = 150;
@@ -31,14 +37,24 @@ public final class Election {
   private static final Duration PING_INTERVAL = Duration.ofMillis(300);
   private static final int PINGS = 3;
 
+  /**
+   * A restarted voter may have forgotten terms without knowing it. Its first election skips up to
+   * this many at random, because two leaders of one term would make different logs look equal.
+   */
+  private static final int MAX_SKIPPED_TERMS = 1 << 14;
+
+  /** The time that a restarted node gets to meet its neighbours. */
+  private static final Duration MEETING_TIME = Duration.ofSeconds(5);
+
   private final Replica replica;
   private final RoleTransitions roles;
   private final ReplicationContext node;
-  private final List<Id> granted = new ArrayList<>();
+  private final Map<Id, Integrity> granted = new HashMap<>();
 
   /** The latest vote request of each member that waits for the end of a lease. */
   private final Map<Id, Timer> held = new HashMap<>();
 
+  private final long createdAt;
   private Stage stage = Stage.WAITING;
   private Timer timer = Timer.NONE;
   private Timer pingTimer = Timer.NONE;
@@ -48,6 +64,12 @@ public final class Election {
   private boolean released;
 
   private int attempts;
+
+  /** Whether this voter has not voted since its node has started. */
+  private boolean hasRestarted;
+
+  /** Whether that holds for a voter that has granted the current pre-vote. */
+  private boolean skipsTerms;
 
   /** Whether this voter refused a candidate that noticed the leader's failure first. */
   private boolean refused;
@@ -62,6 +84,7 @@ public final class Election {
     this.replica = replica;
     this.roles = roles;
     this.node = replica.node;
+    this.createdAt = node.world.now();
   }
 
   public void listen(MessageDispatcher inbox) {
@@ -89,6 +112,11 @@ public final class Election {
     schedule(randomWait());
   }
 
+  /** Notes that the replica was read from the disk. */
+  public void restarted() {
+    hasRestarted = replica.configuration().voters().size() > 1;
+  }
+
   /** Checks whether the ring still considers the leader alive. */
   public void checkLeader() {
     if (replica.leader().filter(node::isGone).isPresent()) {
@@ -106,6 +134,19 @@ public final class Election {
     }
   }
 
+  /** Makes the leader hear of this replica's state, however idle the arc is. */
+  public void askForHeartbeat() {
+    if (replica.leader().isPresent()) {
+      pingLeader();
+    } else if (!mayCampaign()) {
+      node.sendToOthers(replica.configuration().voters(), newPing());
+    }
+  }
+
+  private Ping newPing() {
+    return new Ping(replica.arc, replica.generation(), replica.term());
+  }
+
   private void ping(int count) {
     Optional<Peer> leader = replica.leader();
     if (leader.isEmpty()) {
@@ -115,7 +156,7 @@ public final class Election {
       node.ring.suspect(leader.get());
       leaderLost();
     } else {
-      node.send(leader.get(), new Ping(replica.arc, replica.generation(), replica.term()));
+      node.send(leader.get(), newPing());
       pingTimer = node.world.after(PING_INTERVAL, () -> ping(count + 1));
     }
   }
@@ -220,6 +261,7 @@ public final class Election {
     return replica.isAlive()
         && !replica.isLeader()
         && replica.hasAllRecords()
+        && replica.integrity() != Integrity.DIVERGED
         && !node.absences.contains(node.self())
         && RecoveryFence.hasNext(replica.term())
         && replica.configuration().votes(node.self());
@@ -231,9 +273,10 @@ public final class Election {
     }
     stage = Stage.PRE_CANDIDATE;
     granted.clear();
+    skipsTerms = false;
     attempts++;
     schedule(randomWait());
-    grantedBy(node.self().id());
+    grantedBy(node.self().id(), replica.integrity());
     request(true, replica.term() + 1);
   }
 
@@ -248,7 +291,10 @@ public final class Election {
       return;
     }
     released = isReleased;
-    roles.beginTerm();
+    int skipped = hasRestarted || skipsTerms ? node.world.random().nextInt(MAX_SKIPPED_TERMS) : 0;
+    hasRestarted = false;
+    skipsTerms = false;
+    roles.beginTerm(RecoveryFence.termWithin(replica.generation(), replica.term() + 1 + skipped));
     stage = Stage.CANDIDATE;
     granted.clear();
     schedule(randomWait());
@@ -256,7 +302,7 @@ public final class Election {
     replica.whenSaved(
         () -> {
           if (stage == Stage.CANDIDATE && replica.term() == standing) {
-            grantedBy(node.self().id());
+            grantedBy(node.self().id(), replica.integrity());
             request(false, standing);
           }
         });
@@ -296,12 +342,10 @@ public final class Election {
     return all;
   }
 
-  private void grantedBy(Id voter) {
-    if (!granted.contains(voter)) {
-      granted.add(voter);
-    }
-    boolean regular = isElectedBy(replica.configuration());
-    if (!regular && ChangeRollback.ofCandidate(replica).filter(this::isElectedBy).isEmpty()) {
+  private void grantedBy(Id voter, Integrity integrity) {
+    granted.put(voter, integrity);
+    Optional<Mandate> mandate = mandate();
+    if (mandate.isEmpty()) {
       return;
     }
     if (stage == Stage.PRE_CANDIDATE) {
@@ -310,13 +354,49 @@ public final class Election {
       stage = Stage.WAITING;
       attempts = 0;
       cancel();
-      roles.lead(!regular);
+      roles.lead(mandate.get());
     }
   }
 
+  /**
+   * Damage may have taken any amount of data, so an operator decides whether to go on without it.
+   */
+  private Optional<Mandate> mandate() {
+    Configuration now = replica.configuration();
+    if (isElectedBy(now)) {
+      return Optional.of(Mandate.REGULAR);
+    }
+    if (replica.integrity() == Integrity.INTACT
+        && ChangeRollback.ofCandidate(replica).filter(this::isElectedBy).isPresent()) {
+      return Optional.of(Mandate.ROLLBACK);
+    }
+    boolean isUnanimous = count(now, each -> each != Integrity.DAMAGED) == now.voters().size();
+    return isUnanimous && replica.canResume() && suitsRing(now)
+        ? Optional.of(Mandate.UNANIMOUS)
+        : Optional.empty();
+  }
+
+  /**
+   * Whether a group is as large as this node's ring suggests. A smaller one may stem from a copy of
+   * the disk that was made before the ring grew, and that alone is unanimous.
+   */
+  private boolean suitsRing(Configuration now) {
+    return now.voters().size() >= node.config.replicas()
+        || (node.ring.isActive()
+            && node.world.now() - createdAt >= MEETING_TIME.toNanos()
+            && now.voters().size() > node.ring.leafSet().peers().size());
+  }
+
   private boolean isElectedBy(Configuration configuration) {
-    long votes = configuration.voters().stream().filter(v -> granted.contains(v.id())).count();
-    return votes >= configuration.majority();
+    return count(configuration, any -> true) >= configuration.majority()
+        && count(configuration, Integrity.INTACT::equals) >= configuration.intactQuorum();
+  }
+
+  private long count(Configuration configuration, Predicate<Integrity> condition) {
+    return configuration.voters().stream()
+        .flatMap(voter -> Stream.ofNullable(granted.get(voter.id())))
+        .filter(condition)
+        .count();
   }
 
   private void onVoteReply(Peer from, ElectionMessage.VoteReply reply) {
@@ -329,7 +409,8 @@ public final class Election {
             ? stage == Stage.PRE_CANDIDATE && reply.asked() == replica.term() + 1
             : stage == Stage.CANDIDATE && reply.asked() == replica.term();
     if (isAwaited && reply.granted() && Configuration.contains(electorate(), from)) {
-      grantedBy(from.id());
+      skipsTerms |= reply.pre() && reply.restarted();
+      grantedBy(from.id(), reply.integrity());
     }
   }
 
@@ -370,6 +451,7 @@ public final class Election {
     boolean free = replica.vote().isEmpty() || Configuration.same(replica.vote().get(), from);
     if (request.term() == replica.term() && free && mayVote() && isUpToDate(request)) {
       replica.voteFor(from);
+      hasRestarted = false;
       schedule(MAX_WAIT_MILLIS + randomWait());
       replica.whenSaved(() -> reply(from, request, true));
     } else {
@@ -445,6 +527,7 @@ public final class Election {
             request.pre(),
             request.term(),
             grant,
+            hasRestarted,
             Optional.empty()));
   }
 }

@@ -69,6 +69,10 @@ public final class Follower {
     if (!acceptsLeader(from, append)) {
       return;
     }
+    if (diverges(append, entries)) {
+      reply(from, false, 0, 0);
+      return;
+    }
     replica.followTime(append.time());
     replica.lease.grant(from, append.round(), append.lease());
     applier.compaction.keep(append.needed() == 0 ? Long.MAX_VALUE : append.needed());
@@ -132,6 +136,15 @@ public final class Follower {
     return true;
   }
 
+  /** Whether the leader's log contradicts a committed entry, so that nothing may be taken. */
+  private boolean diverges(LogMessage.Append append, List<Entry> entries) {
+    boolean diverges = replica.divergesAt(append.previous(), append.previousTerm());
+    for (int i = 0; i < entries.size() && append.previous() + i < replica.everCommitted(); i++) {
+      diverges = replica.divergesAt(append.previous() + 1 + i, entries.get(i).term());
+    }
+    return diverges;
+  }
+
   /** On a mismatch, returns the index before the conflicting term (Raft, section 5.3). */
   private Optional<Long> findConflict(LogMessage.Append append) {
     Log log = replica.log;
@@ -144,7 +157,7 @@ public final class Follower {
     }
     long conflictingTerm = log.termAt(previous);
     long hint = previous - 1;
-    while (hint > replica.commit() && log.termAt(hint) == conflictingTerm) {
+    while (hint > replica.everCommitted() && log.termAt(hint) == conflictingTerm) {
       hint--;
     }
     return Optional.of(hint);
@@ -192,6 +205,11 @@ public final class Follower {
           && merge.generation() > configuration.generation()
           && RecoveryFence.isSameLineage(merge.generation(), configuration.generation());
     }
+    if (entry instanceof Entry.Resume resume) {
+      return resume.fence().range().equals(arc)
+          && RecoveryFence.recoveries(resume.fence().generation())
+              > RecoveryFence.recoveries(configuration.generation());
+    }
     return !(entry instanceof Entry.Split split) || arc.canSplit(split.at());
   }
 
@@ -234,7 +252,10 @@ public final class Follower {
   /** Applies the committed entries that have become durable, and sends one reply for all. */
   public void saved() {
     applier.commitTo(Math.min(committed, replica.log.durable()));
-    if (replyDue && verified <= replica.log.durable() && replica.leader().isPresent()) {
+    if (replyDue
+        && replica.isAlive()
+        && verified <= replica.log.durable()
+        && replica.leader().isPresent()) {
       replyDue = false;
       reply(replica.leader().get(), true, verified, round);
     }

@@ -1,6 +1,7 @@
 package io.kringle.replication.raft;
 
 import io.kringle.common.Timer;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.context.ReplicationContext;
@@ -8,6 +9,7 @@ import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.Optional;
@@ -39,6 +41,8 @@ public final class Leadership {
   private final Replicator replicator;
   private final RoundHedge hedge;
   private final Placement placement;
+  private final DoubtedFollowers doubted;
+  private final Mandate mandate;
 
   /** Index of this term's first entry. */
   private long ownStart;
@@ -81,7 +85,9 @@ public final class Leadership {
       LogApplier applier,
       RecordConsistency consistency,
       Function<MemberProgress, SnapshotTransfer> transfers,
-      Function<Leadership, Placement> placement) {
+      Function<Leadership, Placement> placement,
+      Mandate mandate) {
+    this.mandate = mandate;
     this.replica = replica;
     this.reads = new ReadQueue(replica.node.callers::token);
     this.node = replica.node;
@@ -94,6 +100,8 @@ public final class Leadership {
     this.transfer = new LeadershipTransfer(replica, members, lease);
     this.confirmations = new Confirmations(replica, members, reads);
     this.hedge = new RoundHedge(replica, members, reads);
+    this.doubted =
+        new DoubtedFollowers(replica, members, this::startRound, mandate == Mandate.UNANIMOUS);
     this.placement = placement.apply(this);
   }
 
@@ -101,7 +109,28 @@ public final class Leadership {
     ownStart = replica.log.last() + 1;
     ownTerm = replica.term();
     members.followConfiguration();
-    replica.append(new Entry.Noop(replica.term()));
+    // A pending merge has frozen the records since a synced entry, so none of them is lost.
+    boolean resumes = mandate == Mandate.UNANIMOUS && !isMerging();
+    replica.append(resumes ? resumption(replica.generation()) : new Entry.Noop(replica.term()));
+  }
+
+  private Entry resumption(long above) {
+    return new Entry.Resume(
+        replica.term(),
+        RecoveryFence.resuming(replica.arc, replica.configuration(), above, node.world.random()));
+  }
+
+  /**
+   * Starts a lineage above a generation, if that is possible now, because another history of the
+   * arc has committed entries. Its replicas are then rebuilt.
+   */
+  public void resumeAbove(long generation) {
+    if (mayPropose()
+        && replica.configurations.latestIndex() <= replica.commit()
+        && replica.canResume()
+        && RecoveryFence.mayFollow(generation)) {
+      change(resumption(generation));
+    }
   }
 
   /** Whether everything that any leader has committed so far is applied. */
@@ -114,9 +143,10 @@ public final class Leadership {
     return ownStart;
   }
 
-  /** Resets the progress of a member that has lost writes. */
+  /** Resets the progress of a member that has lost writes, so that it is probed. */
   public void forget(Peer member) {
-    members.progress(member).ifPresent(progress -> progress.forget(replica.log.last()));
+    progress(member).ifPresent(progress -> progress.forget(replica.log.last()));
+    replica.touch();
   }
 
   /** Whether this leader may propose entries of its own. */
@@ -133,13 +163,14 @@ public final class Leadership {
     return replica.configuration().merging().isPresent();
   }
 
-  /**
-   * Polls the members that are out of space or under write pressure, in case their news is lost.
-   */
+  /** Polls the members that are out of space, under pressure or in doubt; news may be lost. */
   public void pollSpace() {
     for (MemberProgress progress : members.others()) {
       pace(progress);
-      boolean isLimited = !progress.hasSpace || progress.pressure != WritePressure.NONE;
+      boolean isLimited =
+          !progress.hasSpace
+              || progress.pressure != WritePressure.NONE
+              || progress.integrity != Integrity.INTACT;
       if (isLimited && node.world.now() - progress.sentAt >= SPACE_POLL_NANOS) {
         replicator.sendEmpty(progress);
       }
@@ -265,14 +296,22 @@ public final class Leadership {
   public void appended(Peer from, LogMessage.AppendReply reply) {
     MemberProgress progress = members.find(from);
     if (progress != null && reply.term() == replica.term() && reply.index() <= replica.log.last()) {
-      replicator.onAppendReply(progress, reply);
-      proceed(progress);
+      doubted.onReply(progress, reply);
+      if (progress.integrity == Integrity.DIVERGED) {
+        progress.heard(node.world.now());
+        resumeAbove(replica.generation());
+        replica.touch();
+      } else {
+        replicator.onAppendReply(progress, reply);
+        proceed(progress);
+      }
     }
   }
 
   public void received(Peer from, SnapshotMessage.SnapshotStatus reply) {
     MemberProgress progress = members.find(from);
     if (progress != null && reply.term() == replica.term()) {
+      doubted.onReply(progress, reply);
       replicator.received(progress, reply);
       proceed(progress);
     }
@@ -280,6 +319,7 @@ public final class Leadership {
 
   private void proceed(MemberProgress progress) {
     pace(progress);
+    doubted.advance();
     advance();
     if (!over && replica.isAlive()) {
       if (replica.configuration().learns(progress.peer) || placement.isWaiting()) {
@@ -407,7 +447,10 @@ public final class Leadership {
   }
 
   private boolean isWorking() {
-    return replica.commit() < replica.log.last() || reads.isWaiting() || transfer.isInFlight();
+    return replica.commit() < replica.log.last()
+        || reads.isWaiting()
+        || transfer.isInFlight()
+        || !members.agree(progress -> progress.counts);
   }
 
   private boolean isOutstanding() {
@@ -431,7 +474,8 @@ public final class Leadership {
   private boolean hasActiveQuorum() {
     long timeout = ReplicationConfig.QUORUM_TIMEOUT.toNanos();
     long now = node.world.now();
-    return members.agree(progress -> now - Math.max(progress.heardAt, busySince) <= timeout);
+    return members.agree(
+        progress -> progress.counts && now - Math.max(progress.heardAt, busySince) <= timeout);
   }
 
   /** Steps down. */

@@ -9,6 +9,7 @@ import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.EntryWriter;
 import io.kringle.replication.messages.stored.PastSplit;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Arc;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +54,9 @@ public final class LogApplier {
     /** Called when the entry at {@code index} merges this arc with the next one. */
     void merged(long index, Entry.CommitMerge merge, Configuration before);
 
+    /** Called when an {@link Entry.Resume} ends the log. */
+    void resumed(Entry.Resume entry);
+
     /** Returns the index after which members need the log, given the previous value. */
     long needed(long inherited);
   }
@@ -90,6 +94,16 @@ public final class LogApplier {
   public void applyKnown(long index, long term) {
     if (!replica.isInstalling() && index > replica.log.base() && replica.log.matches(index, term)) {
       commitTo(index);
+    }
+  }
+
+  /** Applies the log up to the {@link Entry.Resume} that has set this fence, if the log has it. */
+  public void applyKnown(RecoveryFence fence) {
+    for (long index : replica.configurations.unappliedIndexes()) {
+      if (replica.log.entry(index) instanceof Entry.Resume resume && resume.fence().equals(fence)) {
+        commitTo(index);
+        return;
+      }
     }
   }
 
@@ -139,7 +153,7 @@ public final class LogApplier {
   }
 
   private void apply(Entry entry) {
-    if (entry instanceof Entry.CommitMerge) {
+    if (entry instanceof Entry.CommitMerge || entry instanceof Entry.Resume) {
       // Waiting callers get their replies before the arc ends.
       listener.applied();
     }
@@ -170,6 +184,8 @@ public final class LogApplier {
       split(index, split, before);
     } else if (entry instanceof Entry.CommitMerge merge) {
       listener.merged(index, merge, before);
+    } else if (entry instanceof Entry.Resume resume) {
+      listener.resumed(resume);
     } else if (!isMember()) {
       listener.removed();
     } else {

@@ -1,6 +1,7 @@
 package io.kringle.replication.raft;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.context.Prefetch;
 import io.kringle.ring.Peer;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Raft leader's record of how much of the log one follower has, like etcd's Progress.
@@ -60,6 +62,15 @@ public final class MemberProgress {
   /** The number of probes since the member's last message. */
   private int probes;
 
+  /** As of the member's latest reply. */
+  Integrity integrity = Integrity.INTACT;
+
+  /** The loss of writes that the member has reported, until it is intact again. */
+  @Nullable Doubt doubt;
+
+  /** Whether its replies count for a majority. */
+  boolean counts = true;
+
   boolean hasSpace = true;
 
   /** Whether its storage rejects even values that the leader has accepted. */
@@ -95,6 +106,14 @@ public final class MemberProgress {
   boolean catchingUp;
 
   private final Deque<Long> inFlight = new ArrayDeque<>();
+
+  /**
+   * One loss of writes.
+   *
+   * @param round the first round after the member's report
+   * @param index the end of the leader's log at that time
+   */
+  record Doubt(long bootId, long round, long index) {}
 
   MemberProgress(Peer peer, long next, long now, ArcStorage storage) {
     this.prefetch = new Prefetch(storage);
@@ -136,7 +155,7 @@ public final class MemberProgress {
   }
 
   public boolean isMergeable() {
-    return mergeable;
+    return mergeable && integrity == Integrity.INTACT;
   }
 
   public boolean isInstallingSnapshot() {
@@ -147,9 +166,9 @@ public final class MemberProgress {
     sentAt = now;
   }
 
-  /** Whether the member lacks at most a few entries of a log that ends at {@code last}. */
+  /** Whether the member is intact, and lacks at most a few entries up to {@code last}. */
   public boolean isCloseTo(long last) {
-    return match > 0 && match + SMALL_LAG >= last;
+    return integrity == Integrity.INTACT && match > 0 && match + SMALL_LAG >= last;
   }
 
   boolean hasWindow() {

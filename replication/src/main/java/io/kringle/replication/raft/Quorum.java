@@ -1,5 +1,6 @@
 package io.kringle.replication.raft;
 
+import io.kringle.replication.Integrity;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.context.ReplicationContext;
@@ -73,7 +74,7 @@ public final class Quorum {
     values = values.length == voters.size() ? values : new long[voters.size()];
     for (int i = 0; i < values.length; i++) {
       MemberProgress progress = find(voters.get(i));
-      values[i] = progress == null ? own : value.applyAsLong(progress);
+      values[i] = progress == null ? own : progress.counts ? value.applyAsLong(progress) : 0;
     }
     Arrays.sort(values);
     return values[values.length - replica.configuration().majority()];
@@ -90,6 +91,20 @@ public final class Quorum {
     return count >= replica.configuration().majority();
   }
 
+  /** Whether this node and the intact voters that have answered a round know all decisions. */
+  boolean haveIntactVotersAnswered(long round) {
+    long count =
+        replica.configuration().voters().stream()
+            .map(this::progress)
+            .filter(
+                progress ->
+                    progress
+                        .map(each -> each.integrity == Integrity.INTACT && each.ackedRound >= round)
+                        .orElse(true))
+            .count();
+    return count >= replica.configuration().intactQuorum();
+  }
+
   /** Marks the members that have {@code index} as prompt: they get new entries and rounds first. */
   void reached(long index) {
     for (int i = 0; i < others.size(); i++) {
@@ -104,7 +119,7 @@ public final class Quorum {
 
   /** Whether the live prompt members are a majority. */
   boolean isPromptMajority() {
-    return agree(progress -> progress.prompt && !node.isGone(progress.peer));
+    return agree(progress -> progress.prompt && progress.counts && !node.isGone(progress.peer));
   }
 
   /** Whether a majority of the voters is not known to be dead. */
@@ -150,7 +165,8 @@ public final class Quorum {
         && !node.pressure.isSlow()
         && replica.configuration().votes(member.peer)
         && replica.configurations.latestIndex() <= replica.commit()
-        && agree(other -> other.keepsUp() && other.match > 0 && node.stays(other.peer));
+        && agree(
+            other -> other.keepsUp() && other.counts && other.match > 0 && node.stays(other.peer));
   }
 
   /** Returns whether every other member accepts new data. */

@@ -5,10 +5,12 @@ import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.replication.Epochs;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.context.Journal;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.MemberMessage.Removed;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.AppliedEntries;
 import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
@@ -57,6 +59,15 @@ public final class Replica implements Journal.Writer {
   private Optional<String> cursor;
   private boolean repairing;
   private boolean metaChanged;
+
+  /** Whether the next batch has a term or a vote, which no power cut may take. */
+  private boolean isSyncDue;
+
+  /** The last entry whose rows were applied before the restart; 0 if unknown. */
+  private long appliedBefore;
+
+  private boolean hasDiverged;
+
   private boolean alive = true;
   private boolean broken;
 
@@ -160,11 +171,13 @@ public final class Replica implements Journal.Writer {
   public void enterTerm(long newTerm) {
     term = newTerm;
     vote = Optional.empty();
+    isSyncDue = true;
     metaChanged();
   }
 
   public void voteFor(Peer candidate) {
     vote = Optional.of(candidate);
+    isSyncDue = true;
     metaChanged();
   }
 
@@ -278,6 +291,56 @@ public final class Replica implements Journal.Writer {
         : applied;
   }
 
+  // Lost writes.
+
+  public Integrity integrity() {
+    return hasDiverged ? Integrity.DIVERGED : node.doubts.of(range());
+  }
+
+  /**
+   * Whether the arc may continue from this replica's log after a loss: see {@link Entry.Resume}.
+   */
+  boolean canResume() {
+    return log.last() >= copied && RecoveryFence.mayFollow(generation());
+  }
+
+  /** Restores the position up to which the records may reflect the log. */
+  public void appliedBefore(AppliedEntries.Position position) {
+    appliedBefore = log.matches(position.index(), position.term()) ? position.index() : 0;
+  }
+
+  /** Returns the last entry that the records may reflect, which is known to be committed. */
+  public AppliedEntries.Position lastApplied() {
+    long index = Math.max(applied, appliedBefore);
+    return new AppliedEntries.Position(arc, index, log.termAt(index));
+  }
+
+  /** Returns the last index that is known to be committed, also from before the restart. */
+  long everCommitted() {
+    return Math.max(commit, appliedBefore);
+  }
+
+  /**
+   * Compares an entry of the leader's log with the committed ones, and returns whether this replica
+   * has diverged, now or earlier. That happens only if a majority has lost writes. Terms never
+   * decrease along a log, so a compacted entry has at most the term of the base.
+   */
+  public boolean divergesAt(long index, long entryTerm) {
+    if (!hasDiverged
+        && !installing
+        && index <= everCommitted()
+        && (index < log.base() ? entryTerm > log.baseTerm() : log.termAt(index) != entryTerm)) {
+      diverged();
+      node.world.report(event("replica-diverged").with("index", index));
+    }
+    return hasDiverged;
+  }
+
+  /** Keeps this replica from taking entries and from leading, until it is replaced. */
+  public void diverged() {
+    hasDiverged = true;
+  }
+
   // The records.
 
   public ArcMarks marks() {
@@ -336,6 +399,7 @@ public final class Replica implements Journal.Writer {
     commit = offer.index();
     marks = offer.marks();
     copied = 0;
+    appliedBefore = 0;
     writeBack.checkpoint();
   }
 
@@ -424,6 +488,10 @@ public final class Replica implements Journal.Writer {
       batch.putMeta(arc, Bytes.of(node.codec.encode(meta())));
       metaChanged = false;
       writeBack.saved();
+    }
+    if (isSyncDue) {
+      batch.requireSync();
+      isSyncDue = false;
     }
     log.save(batch);
     Log.SavePoint mark = log.savePoint();

@@ -8,11 +8,11 @@ public interface RoleTransitions {
   /** Becomes a follower in {@code term}, which is at least the current one (section 5.1). */
   void follow(long term, Optional<Peer> leader);
 
-  /** Starts a new term, and votes for itself. */
-  void beginTerm();
+  /** Starts a later term, and votes for itself. */
+  void beginTerm(long term);
 
-  /** Becomes the leader; for a {@link ChangeRollback} if only the previous voters elected it. */
-  void lead(boolean rollsBack);
+  /** Becomes the leader. */
+  void lead(Mandate mandate);
 
   /** Sends a heartbeat to a member, if this node leads. */
   void sendHeartbeat(Peer member);

@@ -4,8 +4,8 @@ import static io.kringle.replication.raft.ReplicaFixture.ARC;
 import static io.kringle.replication.raft.ReplicaFixture.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.replication.Integrity;
 import io.kringle.replication.arcs.transfer.SnapshotTransfers;
-import io.kringle.replication.messages.DiskIntegrity;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.stored.Configuration;
@@ -15,6 +15,7 @@ import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +36,7 @@ final class DiskCheckTest {
           ARC,
           here.replica.meta());
   private final List<Configuration> later = new ArrayList<>();
-  private final DiskCheck check = new DiskCheck(here.node, List.of(group), any -> later);
+  private final DiskCheck check = new DiskCheck(here.node, Map.of(ARC, group), any -> later);
 
   private List<DiskMessage.RestartNotice> questionsTo(Peer voter) {
     return here.world.take(DiskMessage.RestartNotice.class, voter);
@@ -49,7 +50,8 @@ final class DiskCheckTest {
   }
 
   private void promise() {
-    check.send(A, new ElectionMessage.VoteReply(ARC, 1, 1, false, 1, true, Optional.empty()));
+    check.send(
+        A, new ElectionMessage.VoteReply(ARC, 1, 1, false, 1, true, false, Optional.empty()));
   }
 
   private List<ElectionMessage.VoteReply> promisesTo(Peer voter) {
@@ -69,11 +71,9 @@ final class DiskCheckTest {
     check.offered(group);
     long bootId = questionsTo(A).get(0).bootId();
     promise();
-    check.onRestartReply(
-        A, new DiskMessage.RestartReply(bootId, 0, DiskIntegrity.SOUND, List.of()));
+    check.onRestartReply(A, new DiskMessage.RestartReply(bootId, 0));
     assertThat(promisesTo(A)).isEmpty();
-    check.onRestartReply(
-        B, new DiskMessage.RestartReply(bootId, 0, DiskIntegrity.SOUND, List.of()));
+    check.onRestartReply(B, new DiskMessage.RestartReply(bootId, 0));
     assertThat(promisesTo(A)).hasSize(1);
   }
 
@@ -98,8 +98,7 @@ final class DiskCheckTest {
     assertThat(questionsTo(NEWCOMER)).isNotEmpty();
     assertThat(promisesTo(A)).isEmpty();
 
-    check.onRestartReply(
-        NEWCOMER, new DiskMessage.RestartReply(bootId, 0, DiskIntegrity.SOUND, List.of()));
+    check.onRestartReply(NEWCOMER, new DiskMessage.RestartReply(bootId, 0));
     assertThat(promisesTo(A)).hasSize(1);
   }
 
@@ -117,8 +116,7 @@ final class DiskCheckTest {
   }
 
   private void answer(Peer voter, long bootId, long sequence) {
-    check.onRestartReply(
-        voter, new DiskMessage.RestartReply(bootId, sequence, DiskIntegrity.SOUND, List.of()));
+    check.onRestartReply(voter, new DiskMessage.RestartReply(bootId, sequence));
   }
 
   /** Starts, and hears much later that both others were replaced; returns its life. */
@@ -154,14 +152,17 @@ final class DiskCheckTest {
   }
 
   @Test
-  void declaresDiskOutdatedWhenNewerVotersWithSoundDisksAgree() {
-    List<String> outdated = new ArrayList<>();
-    check.onOutdated(outdated::add);
+  void dropsHeldPromisesAndMarksLaterOnesAfterLoss() {
     long bootId = startAmongNewVoters();
+
     answer(NEWCOMER, bootId, 1_000);
-    assertThat(outdated).isEmpty();
-    answer(WITNESS, bootId, 1_000);
-    assertThat(outdated).hasSize(1);
+    here.world.run(Duration.ofSeconds(2));
     assertThat(promisesTo(A)).isEmpty();
+
+    promise();
+    assertThat(promisesTo(A))
+        .singleElement()
+        .satisfies(reply -> assertThat(reply.integrity()).isEqualTo(Integrity.TRUNCATED))
+        .satisfies(reply -> assertThat(reply.disk().orElseThrow().start()).isGreaterThan(1_000));
   }
 }

@@ -126,9 +126,6 @@ public final class Cluster {
     /** How long it speaks to its groups already, before the ring knows that it has started. */
     Duration joinsAfter = Duration.ZERO;
 
-    /** How often it was told that its disk is an old copy. */
-    int timesOutdated;
-
     /** Whether its JVM never stops compiling, from the next start on. */
     public boolean isCompiling;
 
@@ -173,7 +170,7 @@ public final class Cluster {
       routing = new FakeRouting(world, codec, ring, key -> closest(this, key));
 
       replication = new Replication(world, codec, ring, routing, config, disk.open(world));
-      replication.onOutdated(why -> world.after(Duration.ZERO, this::becomeNewMember));
+
       assembled.accept(replication);
       if (recoversAfter.isZero()) {
         replication.start();
@@ -231,10 +228,9 @@ public final class Cluster {
       start(false);
     }
 
-    private void becomeNewMember() {
-      timesOutdated++;
-      kill();
-      restartWithEmptyDisk();
+    /** Whether it has ever found that its disk has lost writes. */
+    boolean hasNoticedLoss() {
+      return replication.sequenceOffset() > 0;
     }
 
     /** Comes back with an empty disk: the same id, another incarnation. */

@@ -4,6 +4,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Reads;
 import io.kringle.replication.SpaceLevel;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -38,6 +40,11 @@ public final class Disk {
   private Tables flushed = new Tables();
   private Deque<Changes> unflushed = new ArrayDeque<>();
   private boolean failing;
+
+  /** Adds the metadata that precedes replayable changes. Only a restart reads it. */
+  private Consumer<Tables> describeRows = stored -> {};
+
+  private Integrity integrity = Integrity.INTACT;
   private SpaceLevel level = SpaceLevel.OK;
   private WritePressure pressure = WritePressure.NONE;
   private long limitBytes;
@@ -80,7 +87,14 @@ public final class Disk {
   Disk copy() {
     Disk copy = new Disk();
     copy.flushed = flushed.copy();
+    describeRows.accept(copy.flushed);
     return copy;
+  }
+
+  /** Makes the next start report a loss. */
+  Disk reporting(Integrity loss) {
+    integrity = loss;
+    return this;
   }
 
   /** Opens it for one life of a node. */
@@ -161,6 +175,8 @@ public final class Disk {
       unflushed.removeFirst().apply(flushed);
     }
     unflushed = new ArrayDeque<>();
+    describeRows.accept(flushed);
+    describeRows = stored -> {};
   }
 
   private static final class Tables {
@@ -305,6 +321,21 @@ public final class Disk {
     @Override
     public boolean isCached(Reads dryRun) {
       return cache.misses(this, dryRun).isEmpty();
+    }
+
+    @Override
+    public void writeBeforeReplayable(long key, Supplier<Bytes> meta) {
+      describeRows = stored -> stored.metas.put(key, meta.get());
+    }
+
+    @Override
+    public Integrity integrity() {
+      return integrity;
+    }
+
+    @Override
+    public void integrityRecorded() {
+      integrity = Integrity.INTACT;
     }
 
     @Override

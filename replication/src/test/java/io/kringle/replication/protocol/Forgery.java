@@ -52,6 +52,7 @@ enum Forgery {
               group.replica.range().to(),
               1L << 52,
               group.replica.configuration().voters(),
+              0,
               0);
       return new RecoveryMessage.Recovered(
           group.replica.arc, fence.generation(), fence.generation(), fence, List.of());
@@ -157,6 +158,7 @@ enum Forgery {
           false,
           group.replica.term() + 1,
           true,
+          false,
           Optional.empty());
     }
   },

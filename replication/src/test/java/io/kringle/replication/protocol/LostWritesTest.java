@@ -1,6 +1,5 @@
 package io.kringle.replication.protocol;
 
-import static io.kringle.replication.protocol.Outcomes.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.RecoveryConsent;
@@ -45,7 +44,7 @@ final class LostWritesTest {
   }
 
   private static long put(Cluster.Node node, String value) {
-    return ((WriteOutcome.Written) valueOf(node.put(KEY, value))).version();
+    return ((WriteOutcome.Written) Outcomes.valueOf(node.put(KEY, value))).version();
   }
 
   /** Writes the key, recovers it from a replica that has missed that, and returns the version. */
@@ -77,7 +76,7 @@ final class LostWritesTest {
   }
 
   private void dismissLoss() {
-    assertThat(valueOf(ring.node().<Boolean>call(ring.backups()::dismissLoss))).isTrue();
+    assertThat(Outcomes.valueOf(ring.node().<Boolean>call(ring.backups()::dismissLoss))).isTrue();
   }
 
   @Test
@@ -104,7 +103,7 @@ final class LostWritesTest {
 
     cluster.run(Duration.ofMinutes(3));
 
-    assertThat(valueOf(ring.node().put(KEY, WriteCondition.version(lost), "stale")))
+    assertThat(Outcomes.valueOf(ring.node().put(KEY, WriteCondition.version(lost), "stale")))
         .isInstanceOf(WriteOutcome.Conflict.class);
   }
 

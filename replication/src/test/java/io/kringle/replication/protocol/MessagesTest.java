@@ -12,7 +12,6 @@ import io.kringle.replication.backup.CutMessage;
 import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
-import io.kringle.replication.messages.DiskIntegrity;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.LogMessage;
@@ -85,9 +84,7 @@ final class MessagesTest {
           Optional.class,
           Optional.empty(),
           RecoveryFence.class,
-          new RecoveryFence(0, Id.ZERO, Id.ZERO, 0, List.of(), 0),
-          DiskIntegrity.class,
-          DiskIntegrity.SOUND,
+          new RecoveryFence(0, Id.ZERO, Id.ZERO, 0, List.of(), 0, 0),
           Peer.class,
           new Peer(Id.ZERO, new Endpoint("10.0.0.9", 9), 9));
 

@@ -22,6 +22,8 @@ final class SyncedRevocationTest {
   @Test
   void everyMemberSyncsARevocationButNoOtherDeletion() {
     List.of(TOKEN, "key").forEach(key -> valueOf(ring.node().put(key, "value")));
+    // Changes of the group are synced too.
+    ring.cluster().run(Duration.ofMinutes(1));
     requiredSyncs();
 
     valueOf(ring.node().delete("key"));

@@ -42,7 +42,7 @@ final class ElectionTest {
     inbox.received(
         voter,
         new ElectionMessage.VoteReply(
-            ARC, 1, here.replica.term(), pre, asked, true, Optional.empty()));
+            ARC, 1, here.replica.term(), pre, asked, true, false, Optional.empty()));
   }
 
   /** What a candidate was told, once all that has to be on disk for it is there. */
@@ -161,6 +161,17 @@ final class ElectionTest {
   }
 
   @Test
+  void skipsTermsThatARestartedVoterMayHaveForgotten() {
+    election.leaderLost();
+    here.save();
+
+    inbox.received(
+        A, new ElectionMessage.VoteReply(ARC, 1, 0, true, 1, true, true, Optional.empty()));
+
+    assertThat(here.replica.term()).isGreaterThan(1);
+  }
+
+  @Test
   void candidateNeedsMajorityInPreVoteAndInVote() {
     election.leaderLost();
     here.save();
@@ -174,7 +185,7 @@ final class ElectionTest {
     assertThat(requestsTo(B)).extracting(each -> each.pre()).containsExactly(false);
     assertThat(here.elected).isEmpty();
     answer(B, false, 1);
-    assertThat(here.elected).containsExactly(false);
+    assertThat(here.elected).containsExactly(Mandate.REGULAR);
   }
 
   @Test
@@ -295,7 +306,7 @@ final class ElectionTest {
   @Test
   void proposerOfUncommittedMembershipChangeIsElectedByOldMajority() {
     proposeAFourthVoter(SELF);
-    assertThat(here.elected).containsExactly(true);
+    assertThat(here.elected).containsExactly(Mandate.ROLLBACK);
   }
 
   @Test
@@ -303,6 +314,6 @@ final class ElectionTest {
     proposeAFourthVoter(A);
     assertThat(here.elected).isEmpty();
     answer(C, false, 1);
-    assertThat(here.elected).containsExactly(false);
+    assertThat(here.elected).containsExactly(Mandate.REGULAR);
   }
 }

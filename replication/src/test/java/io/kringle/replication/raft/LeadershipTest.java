@@ -33,7 +33,8 @@ final class LeadershipTest {
           progress -> {
             throw new IllegalStateException("all members have a log");
           },
-          lead -> new NoPlacement());
+          lead -> new NoPlacement(),
+          Mandate.REGULAR);
 
   private static final class NoPlacement implements Leadership.Placement {
     @Override
@@ -58,7 +59,7 @@ final class LeadershipTest {
   void lead() {
     here.haveLog(1, 1);
     here.replica.enterTerm(2);
-    here.lead(false);
+    here.lead(Mandate.REGULAR);
     here.leadership = Optional.of(leadership);
     leadership.begin();
   }
@@ -114,7 +115,7 @@ final class LeadershipTest {
       here.replica.append(new Entry.Noop(2));
     }
     here.replica.enterTerm(3);
-    here.lead(false);
+    here.lead(Mandate.REGULAR);
     leadership.begin();
     here.save();
     long last = here.replica.log.last();

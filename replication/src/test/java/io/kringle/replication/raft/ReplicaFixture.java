@@ -16,6 +16,7 @@ import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RowChange;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.protocol.Cluster;
@@ -56,8 +57,8 @@ public final class ReplicaFixture
   public Optional<Follower> follower = Optional.empty();
   public Optional<Leadership> leadership = Optional.empty();
 
-  /** One element for each time that this node was elected: whether it takes a change back. */
-  public final List<Boolean> elected = new ArrayList<>();
+  /** One element for each time that this node was elected. */
+  public final List<Mandate> elected = new ArrayList<>();
 
   /** A replica of the whole circle at the first of these voters, with all of them alive. */
   public ReplicaFixture(Peer... voters) {
@@ -134,16 +135,16 @@ public final class ReplicaFixture
   }
 
   @Override
-  public void beginTerm() {
-    replica.enterTerm(replica.term() + 1);
+  public void beginTerm(long term) {
+    replica.enterTerm(term);
     replica.voteFor(node.self());
     replica.follow(Optional.empty());
   }
 
   @Override
-  public void lead(boolean rollsBack) {
+  public void lead(Mandate mandate) {
     replica.follow(Optional.of(node.self()));
-    elected.add(rollsBack);
+    elected.add(mandate);
   }
 
   @Override
@@ -166,6 +167,9 @@ public final class ReplicaFixture
   public void membersChanged(Configuration before) {
     leadership.ifPresent(lead -> lead.membersChanged(before));
   }
+
+  @Override
+  public void resumed(Entry.Resume entry) {}
 
   @Override
   public long needed(long inherited) {
@@ -208,6 +212,9 @@ public final class ReplicaFixture
 
   @Override
   public void merge(PastMerge merge, Entry.CommitMerge entry) {}
+
+  @Override
+  public void resume(long arc, RecoveryFence fence) {}
 
   @Override
   public void merged(PastMerge merge, long arc, List<PastSplit> splits) {}

@@ -92,7 +92,7 @@ final class ReplicatorTest {
   void lead() {
     here.haveLog(1, 1, 1, 2, 2, 2);
     here.replica.enterTerm(2);
-    here.lead(false);
+    here.lead(Mandate.REGULAR);
     member = new MemberProgress(MEMBER, 7, here.world.now(), here.replica.node.storage);
   }
 

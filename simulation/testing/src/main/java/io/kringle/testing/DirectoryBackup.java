@@ -13,6 +13,7 @@ public final class DirectoryBackup {
   private final SimulatedDisk.Copy records;
   private final List<RememberedPeers.Remembered> peers;
   private final List<ArcStatus> arcs;
+  private final long offset;
 
   /** Copies the directory of a running member, without its last {@code batches} of writes. */
   public DirectoryBackup(SimulatedRing<?> ring, int node, int batches) {
@@ -21,6 +22,7 @@ public final class DirectoryBackup {
     records = directory.records().copyWithout(batches);
     peers = directory.memory().peers().snapshot();
     arcs = RingInspector.arcs(ring, node);
+    offset = RingInspector.stack(ring, node).replication().sequenceOffset();
   }
 
   /** Returns the identity that the member had. */
@@ -30,7 +32,7 @@ public final class DirectoryBackup {
 
   /** Returns the number of the last write in the copy. */
   public long sequence() {
-    return records.sequence();
+    return offset + records.sequence();
   }
 
   /** Returns a time before which the copy lacks no write. */

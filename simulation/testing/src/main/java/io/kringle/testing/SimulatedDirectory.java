@@ -2,8 +2,6 @@ package io.kringle.testing;
 
 import io.kringle.node.entry.RingMemory;
 import io.kringle.node.files.Identity;
-import io.kringle.replication.protocol.Redundancy;
-import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.storage.memory.SimulatedDisk;
@@ -62,14 +60,8 @@ final class SimulatedDirectory {
   }
 
   /** Treats a damaged write-ahead log as a real node does at its start. */
-  void checkLog(Codec codec) {
-    if (!records.isLogDamaged()) {
-      return;
-    }
-    if (Redundancy.of(records.remainingMetas(), codec, id(), identity.incarnation())
-        == Redundancy.AMPLE) {
-      becomeNewMember();
-    } else {
+  void checkLog() {
+    if (records.isLogDamaged()) {
       records.dropDamaged();
     }
   }

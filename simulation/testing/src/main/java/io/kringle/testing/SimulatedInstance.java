@@ -84,7 +84,7 @@ final class SimulatedInstance {
   }
 
   private Parts boot() {
-    directory.checkLog(codec);
+    directory.checkLog();
     Identity identity = directory.identity();
     // A client keeps no records, so each of its starts is a new incarnation.
     long incarnation = identity.incarnation() + (at.isClient() ? simulation.now() : 0);

@@ -95,10 +95,9 @@ final class SimulatedSupervisor implements Supervisor {
 
   /** Restarts the node once if its storage asks for it, but only after it has joined its ring. */
   private void restartOnRequest(NodeStack stack, CompletableFuture<Id> joined) {
-    CompletableFuture<Runnable> requested = new CompletableFuture<>();
-    stack.onStorageRecovered(() -> requested.complete(() -> {}));
-    stack.onOutdated(reason -> requested.complete(instance.directory()::becomeNewMember));
-    var unused = requested.thenAcceptBoth(joined, (between, ring) -> restart(between));
+    CompletableFuture<Void> requested = new CompletableFuture<>();
+    stack.onStorageRecovered(() -> requested.complete(null));
+    var unused = requested.runAfterBoth(joined, () -> restart(() -> {}));
   }
 
   /** Ends a client whose ring has been replaced. Its next start joins the new ring. */

@@ -1,6 +1,5 @@
 package io.kringle.workloads;
 
-import io.kringle.workloads.store.PowerDriver;
 import io.kringle.sim.Figure;
 import io.kringle.sim.explore.ExploreRun;
 import io.kringle.sim.fleet.Driver;
@@ -15,6 +14,7 @@ import io.kringle.workloads.entities.EntitiesDriver;
 import io.kringle.workloads.leases.LeasesDriver;
 import io.kringle.workloads.pubsub.TopicsDriver;
 import io.kringle.workloads.sagas.SagasDriver;
+import io.kringle.workloads.store.PowerDriver;
 import io.kringle.workloads.store.StoreDriver;
 import io.kringle.workloads.tasks.CallsDriver;
 import io.kringle.workloads.tasks.TasksDriver;

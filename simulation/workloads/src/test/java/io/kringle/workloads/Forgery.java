@@ -169,7 +169,8 @@ public final class Forgery {
                     new DiskState(
                         disk.bootId(),
                         Math.max(sequence, disk.start()),
-                        Math.max(sequence, disk.sequence()))))
+                        Math.max(sequence, disk.sequence()),
+                        disk.integrity())))
         .orElse(promise);
   }
 }

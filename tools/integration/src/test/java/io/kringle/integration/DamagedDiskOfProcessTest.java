@@ -49,7 +49,7 @@ class DamagedDiskOfProcessTest {
   }
 
   @Test
-  void nodeWithDamagedDiskRejoinsAsNewMemberWithoutDataLoss() throws IOException {
+  void nodeWithDamagedLogCatchesUpWithoutDataLoss() throws IOException {
     try (ProcessRing ring = new ProcessRing(directory)) {
       List<String> names = List.of("a", "b", "c");
       ring.found(names);
@@ -72,9 +72,9 @@ class DamagedDiskOfProcessTest {
               "ERROR",
               ring.data("b").resolve("records") + " is damaged",
               ".log is corrupt at byte",
-              "starts as a new member",
+              "until it has caught up",
               "records.aside-1");
-      assertThat(ring.data("b").resolve("records.aside-1").resolve("CURRENT")).exists();
+      assertThat(ring.data("b").resolve("records.aside-1")).isNotEmptyDirectory();
       assertThat(ring.hasBrokenDown()).isFalse();
     }
   }

@@ -34,7 +34,7 @@ class OutdatedDiskOfProcessTest {
   }
 
   @Test
-  void nodeWithOutdatedDiskRejoinsAsNewMemberWithoutDataLoss() throws IOException {
+  void nodeWithOutdatedDiskCatchesUpWithoutDataLoss() throws IOException {
     try (ProcessRing ring = new ProcessRing(directory)) {
       List<String> names = List.of("a", "b", "c");
       ring.found(names);
@@ -50,10 +50,10 @@ class OutdatedDiskOfProcessTest {
       Files.move(ring.data("b"), directory.resolve("latest"));
       Files.move(directory.resolve("copy"), ring.data("b"));
       ring.startAll(List.of("b"), "--seeds", ring.node("a").listen());
-      Await.await().until(() -> ring.log("b").contains("starts as a new member"));
+      Await.await().until(() -> ring.log("b").contains("may have lost writes"));
       ring.awaitWhole();
 
-      assertThat(ring.log("b")).contains("ERROR", "disk is an old copy", "records.aside-1");
+      assertThat(ring.data("b").resolve("records.aside-1")).doesNotExist();
       assertThat(ring.node("b").id()).isEqualTo(id);
       assertThat(ring.hasBrokenDown()).isFalse();
       for (String name : names) {

@@ -33,6 +33,8 @@ final class EventLog {
           "id-not-assigned",
           "arc-unavailable",
           "arc-recovered",
+          "arc-resumed",
+          "replica-diverged",
           "replica-failed",
           "replica-repaired",
           "replica-half-discarded",

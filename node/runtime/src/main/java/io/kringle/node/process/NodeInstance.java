@@ -46,9 +46,7 @@ interface NodeInstance {
     /** The ring no longer accepts this process. Its data stays as it is. */
     REJECTED,
     /** The storage has failed, and its disk takes writes again. */
-    STORAGE_RECOVERED,
-    /** The node must restart as a new member without records. */
-    OUTDATED
+    STORAGE_RECOVERED
   }
 
   /** Starts instances, and changes what they inherit. Called only while no instance is open. */
@@ -66,9 +64,6 @@ interface NodeInstance {
      * an id, cannot dial it, or has been replaced. Returns whether the start should be repeated.
      */
     boolean fallBack(KringleException failure);
-
-    /** Moves the records aside, so that the next instance is a new member. */
-    void becomeNewMember(String reason);
 
     /** Moves damaged records aside if other nodes have them all, and returns whether it did. */
     boolean giveUpDamaged(String reason);

@@ -249,7 +249,7 @@ final class ProcessNode implements NodeInstance {
     made.ring().listen(choosing);
     made.ring().listen(new PeerRecorder(bound));
     choice = choosing;
-    made.onOutdated(reason -> ending.complete(new Ending(Cause.OUTDATED, reason)));
+
     made.onStorageRecovered(() -> ending.complete(new Ending(Cause.STORAGE_RECOVERED, "")));
     bound.traverse(made.nat(), config.layers().nat(), inbound::execute);
     bound.tunnel(

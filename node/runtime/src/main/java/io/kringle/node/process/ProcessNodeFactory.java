@@ -182,8 +182,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     return true;
   }
 
-  @Override
-  public void becomeNewMember(String reason) {
+  private void becomeNewMember(String reason) {
     data().ifPresent(kept -> kept.becomeNewMember(reason, random));
   }
 

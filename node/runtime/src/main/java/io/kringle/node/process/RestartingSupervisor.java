@@ -284,12 +284,7 @@ final class RestartingSupervisor implements Supervisor {
         closeForRestart(old);
         restart();
       }
-      case OUTDATED -> {
-        // The other members of the groups have the records.
-        closeForRestart(old);
-        factory.becomeNewMember(ending.reason());
-        restart();
-      }
+
       case REJECTED -> {
         calls.close(ending.reason());
         old.close();

@@ -118,11 +118,6 @@ final class RestartingSupervisorTest {
     }
 
     @Override
-    public void becomeNewMember(String reason) {
-      throw new AssertionError("not asked for");
-    }
-
-    @Override
     public boolean giveUpDamaged(String reason) {
       return false;
     }

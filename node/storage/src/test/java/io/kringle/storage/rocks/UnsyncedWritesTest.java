@@ -92,7 +92,7 @@ final class UnsyncedWritesTest {
   }
 
   @Test
-  @Tag("integration")
+  @Tag("long")
   void anIdleStorageSyncsInTheBackgroundWithoutDelayingWritesOrCountingAsSlow() {
     holdSyncs();
     commitAhead("first", false);

@@ -52,6 +52,9 @@ public record SnapshotReceiver(
     if (!follower.acceptsLeader(from, offer)) {
       return;
     }
+    if (replica.divergesAt(offer.index(), offer.indexTerm())) {
+      return;
+    }
     replica.followTime(offer.time());
     replica.whenSaved(() -> reply(from, offer.index(), offer.indexTerm()));
     boolean isOther =

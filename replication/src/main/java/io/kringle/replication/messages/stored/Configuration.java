@@ -6,7 +6,6 @@ import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
@@ -69,10 +68,18 @@ public record Configuration(
   }
 
   /** Returns the configuration after a forced recovery, with {@code survivor} as the only voter. */
-  public Configuration recovered(long arc, Peer survivor, RandomGenerator random) {
-    RecoveryFence ours = RecoveryFence.by(arc, this, random);
+  public Configuration recovered(RecoveryFence ours, Peer survivor) {
     return new Configuration(
         from, to, ours.generation(), List.of(survivor), List.of(), Optional.of(ours));
+  }
+
+  /**
+   * Returns the configuration after an {@link Entry.Resume}. Its generation follows that of the
+   * fence, so that a member whose replica the fence removes accepts a new one.
+   */
+  public Configuration resumed(RecoveryFence after) {
+    return new Configuration(
+        from, to, after.generation() + 1, voters, learners, Optional.of(after));
   }
 
   public Arc arc() {
@@ -81,6 +88,14 @@ public record Configuration(
 
   public int majority() {
     return voters.size() / 2 + 1;
+  }
+
+  /**
+   * Returns how many {@linkplain io.kringle.replication.Integrity intact} voters know together all
+   * that was decided. Each voter of a pair takes part in every decision.
+   */
+  public int intactQuorum() {
+    return voters.size() <= 2 ? 1 : majority();
   }
 
   public boolean votes(Peer peer) {

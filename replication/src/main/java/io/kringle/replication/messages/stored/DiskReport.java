@@ -4,7 +4,6 @@ import io.kringle.common.Ranges;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A Raft peer's latest report of how many write batches its disk has stored. It includes the peer's
@@ -19,13 +18,9 @@ public record DiskReport(Id id, long incarnation, long bootId, long sequence) {
    * The disk reports that a node persists beside its {@link ArcMeta}.
    *
    * @param members the other members of its groups
-   * @param doubted the unresolved loss of its own disk: its sequence number, and the one others
-   *     know
    * @param charges the tokens that have filled the last part of its own disk
    */
-  public record All(
-      List<DiskReport> members, Optional<DiskState> doubted, List<SpaceCharge> charges)
-      implements Message {
+  public record All(List<DiskReport> members, List<SpaceCharge> charges) implements Message {
     public All {
       members = List.copyOf(members);
       charges = List.copyOf(charges);

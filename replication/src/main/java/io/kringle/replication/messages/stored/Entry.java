@@ -19,7 +19,8 @@ public sealed interface Entry extends Message {
         || this instanceof Split
         || this instanceof PrepareMerge
         || this instanceof RollbackMerge
-        || this instanceof CommitMerge;
+        || this instanceof CommitMerge
+        || this instanceof Resume;
   }
 
   /** Returns whether the entry adds data, and so is rejected when space has run out. */
@@ -32,9 +33,12 @@ public sealed interface Entry extends Message {
     return false;
   }
 
-  /** Returns whether every member syncs the entry to its disk, whatever its durability. */
+  /**
+   * Returns whether every member syncs the entry to its disk, whatever its durability. A power
+   * failure then takes only data of the latest term, and no change of the group (ADR 14).
+   */
   default boolean requiresSync() {
-    return false;
+    return isChange() || this instanceof Noop;
   }
 
   /** Returns the arc's time of the entry; 0 if it has none. */
@@ -44,6 +48,12 @@ public sealed interface Entry extends Message {
 
   /** Starts a term; its commit commits all earlier entries (Ongaro, Ousterhout 2014, section 8). */
   record Noop(long term) implements Entry {}
+
+  /**
+   * Records that the arc may have lost committed entries, and ends its log. Each member continues
+   * with its records in the lineage of the fence, as after a forced recovery (ADR 14).
+   */
+  record Resume(long term, RecoveryFence fence) implements Entry {}
 
   /** Persists the arc's clock and changes nothing else. */
   record Tick(long term, long time) implements Entry {}

@@ -21,9 +21,10 @@ import java.util.random.RandomGenerator;
  * @param generation the first generation of the lineage
  * @param former at most {@value #MAX_FORMER} former members
  * @param emptied the generation with which the range was last declared empty; 0: never
+ * @param origin the generation from which the arc has resumed by itself; 0 if an operator decided
  */
 public record RecoveryFence(
-    long arc, Id from, Id to, long generation, List<Peer> former, long emptied) {
+    long arc, Id from, Id to, long generation, List<Peer> former, long emptied, long origin) {
   private static final int CHANGE_BITS = 32;
   private static final int DRAWN_BITS = 20;
 
@@ -37,9 +38,21 @@ public record RecoveryFence(
     former = List.copyOf(former);
   }
 
-  /** Creates the fence of a replica that continues alone from this configuration. */
-  static RecoveryFence by(long arc, Configuration before, RandomGenerator random) {
-    long generation = firstGeneration(1L + recoveries(before.generation()), random);
+  /** Creates the fence of an operator's recovery, above the highest known generation. */
+  public static RecoveryFence by(
+      long arc, Configuration before, long highest, RandomGenerator random) {
+    return after(arc, before, highest, 0, random);
+  }
+
+  /** Creates the fence of an {@link Entry.Resume}, above the highest known generation. */
+  public static RecoveryFence resuming(
+      long arc, Configuration before, long highest, RandomGenerator random) {
+    return after(arc, before, highest, before.generation(), random);
+  }
+
+  private static RecoveryFence after(
+      long arc, Configuration before, long highest, long origin, RandomGenerator random) {
+    long generation = firstGeneration(1L + recoveries(highest), random);
     List<Peer> former = new ArrayList<>(before.members());
     before.fence().ifPresent(earlier -> former.addAll(earlier.former()));
     return new RecoveryFence(
@@ -48,13 +61,14 @@ public record RecoveryFence(
         before.to(),
         generation,
         former.stream().distinct().limit(MAX_FORMER).toList(),
-        before.fence().map(RecoveryFence::emptied).orElse(0L));
+        before.fence().map(RecoveryFence::emptied).orElse(0L),
+        origin);
   }
 
   /** Creates the fence of a range that is declared empty, whose former members are unknown. */
   public static RecoveryFence ofEmpty(long arc, Arc range, int recoveries, RandomGenerator random) {
     long generation = firstGeneration(recoveries, random);
-    return new RecoveryFence(arc, range.from(), range.to(), generation, List.of(), generation);
+    return new RecoveryFence(arc, range.from(), range.to(), generation, List.of(), generation, 0);
   }
 
   private static long firstGeneration(long recoveries, RandomGenerator random) {
@@ -103,6 +117,16 @@ public record RecoveryFence(
   /** Whether this fence supersedes a replica of that generation. */
   public boolean isAbove(long other) {
     return lineage(generation) > lineage(other);
+  }
+
+  /**
+   * Whether this fence stems from old copies of disks, whose group has since gained other voters.
+   * Those have the data, so the fence must not remove their replicas.
+   */
+  public boolean isOutdatedBy(Configuration committed) {
+    return origin != 0
+        && committed.generation() > origin
+        && !committed.voters().stream().allMatch(voter -> Configuration.contains(former, voter));
   }
 
   /** Whether the range was declared empty without the data of a replica of that generation. */

@@ -11,6 +11,7 @@ import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.raft.Leadership;
+import io.kringle.replication.raft.Mandate;
 import io.kringle.replication.raft.RecordConsistency;
 import io.kringle.replication.raft.ReplicaFixture;
 import io.kringle.ring.Arc;
@@ -52,7 +53,7 @@ final class MembershipChangerTest {
     here = new ReplicaFixture(arc, voters, learners);
     here.ring.see(List.of(BEFORE, SELF, AFTER, NEXT, FAR), List.of(UNSEEN.id()));
     here.replica.enterTerm(1);
-    here.lead(false);
+    here.lead(Mandate.REGULAR);
     leadership =
         new Leadership(
             here.replica,
@@ -62,7 +63,8 @@ final class MembershipChangerTest {
             progress -> {
               throw new IllegalStateException("the log reaches all members");
             },
-            lead -> new MembershipChanger(here.replica, lead));
+            lead -> new MembershipChanger(here.replica, lead),
+            Mandate.REGULAR);
     here.leadership = Optional.of(leadership);
     leadership.begin();
   }

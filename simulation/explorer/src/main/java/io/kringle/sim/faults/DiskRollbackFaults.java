@@ -1,8 +1,8 @@
 package io.kringle.sim.faults;
 
-import io.kringle.sim.fleet.PermittedLosses;
 import io.kringle.sim.FaultKind;
 import io.kringle.sim.fleet.Fleet;
+import io.kringle.sim.fleet.PermittedLosses;
 import io.kringle.sim.fleet.RingContext;
 import io.kringle.sim.fleet.SimulatedMachine;
 import io.kringle.testing.DirectoryBackup;
@@ -12,8 +12,9 @@ import java.util.SplittableRandom;
 
 /**
  * Makes simulated disks lose committed data. An earlier copy is restored, the last batches are lost
- * as without {@code fsync}, or the log is unreadable from some position on. The {@link DiskLimits} hold unless
- * the driver consults the {@link PermittedLosses}. Pending steps are dropped when the faults end.
+ * as without {@code fsync}, or the log is unreadable from some position on. The {@link DiskLimits}
+ * hold unless the driver consults the {@link PermittedLosses}. Pending steps are dropped when the
+ * faults end.
  */
 record DiskRollbackFaults(RingContext context, Fleet ring) {
   private static final Duration YOUNGEST_COPY = Duration.ofSeconds(1);
@@ -34,8 +35,8 @@ record DiskRollbackFaults(RingContext context, Fleet ring) {
         new Fault(FaultKind.DISK_ROLLBACK, this::copyBesideALaggard),
         new Fault(FaultKind.DISK_ROLLBACK, this::copyBesideALaggard),
         new Fault(FaultKind.DISK_ROLLBACK, this::loseTails),
- new Fault(FaultKind.LOG_ROT, () -> rotLogs(1)),
- new Fault(FaultKind.LOG_ROT, () -> rotLogs(2)));
+        new Fault(FaultKind.LOG_ROT, () -> rotLogs(1)),
+        new Fault(FaultKind.LOG_ROT, () -> rotLogs(2)));
   }
 
   private List<SimulatedMachine> one() {

@@ -33,8 +33,7 @@ record PowerFaults(RingContext context, Fleet ring) {
       Duration outage = context.faultRandom().between(MIN_OUTAGE, MAX_OUTAGE);
       SplittableRandom random = new SplittableRandom(context.faultRandom().word());
       context.after(
-          context.faultRandom().between(MIN_SPREAD, MAX_SPREAD),
-          () -> cut(victim, outage, random));
+          context.faultRandom().between(MIN_SPREAD, MAX_SPREAD), () -> cut(victim, outage, random));
     }
   }
 

@@ -2,11 +2,13 @@ package io.kringle.sim.fleet;
 
 import io.kringle.node.NodeStack;
 import io.kringle.replication.ArcStatus;
+import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Peer;
 import io.kringle.storage.memory.SimulatedDisk;
 import io.kringle.testing.DirectoryBackup;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,9 @@ public final class DiskLimits {
   /** The configurations known to nodes that have since lost their disks. */
   private final List<ArcStatus> outlived = new ArrayList<>();
 
+  /** The highest sequence offset that each member has had, to see when it has noticed a loss. */
+  private final Map<Endpoint, Long> offsets = new HashMap<>();
+
   DiskLimits() {}
 
   /** Follows a new instance of a member. */
@@ -37,6 +42,19 @@ public final class DiskLimits {
     NodeStack last = latest.put(self.endpoint(), node);
     if (last != null && disk.hasForgotten()) {
       outlived.addAll(last.records().arcs());
+      offsets.merge(self.endpoint(), last.replication().sequenceOffset(), Math::max);
+    }
+  }
+
+  /** Counts a disk as intact again once its node has noticed the loss, and has caught up. */
+  void observe(SimulatedMachine machine) {
+    if (machine.disk().hasForgotten() && machine.hasJoined()) {
+      Replication replication = machine.stack().replication();
+      if (replication.sequenceOffset() > offsets.getOrDefault(machine.self().endpoint(), 0L)
+          && replication.hasInitialReplicas()
+          && replication.diskProblem().isEmpty()) {
+        machine.disk().caughtUp();
+      }
     }
   }
 

@@ -93,7 +93,10 @@ public final class Fleet implements Cluster<SimulatedMachine>, SimulatedMachine.
     started(first);
     context.every(
         SUPERVISION_INTERVAL,
-        () -> machines.forEach(each -> each.supervise(SUPERVISION_INTERVAL.multipliedBy(2))));
+        () -> {
+          machines.forEach(each -> each.supervise(SUPERVISION_INTERVAL.multipliedBy(2)));
+          members().forEach(limits::observe);
+        });
   }
 
   private void started(SimulatedMachine machine) {

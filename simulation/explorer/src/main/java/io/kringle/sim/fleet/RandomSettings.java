@@ -58,8 +58,9 @@ public record RandomSettings(ReplicationConfig replication, int zones, String du
                     ReplicationConfig.Stop.DEFAULT.within(),
                     replaceAfter.multipliedBy(KEEP_PLACE_FACTOR)));
     boolean hasZones = context.simulation().seed() % ZONED_INTERVAL == ZONED_INTERVAL - 1;
-    RandomSettings settings = new RandomSettings(
- replication, hasZones ? random.between(2, 4) : 0, random.chance(0.4) ? "os" : "fsync");
+    RandomSettings settings =
+        new RandomSettings(
+            replication, hasZones ? random.between(2, 4) : 0, random.chance(0.4) ? "os" : "fsync");
     context.log(settings.toString());
     return settings;
   }

@@ -86,7 +86,7 @@ public record Run(List<Driver.Provider> drivers, boolean isLight, boolean hasPro
     }
     fleet.limit(config.nodes(), 2 * config.nodes());
     traffic.begin(
- SimulatedRing.builder().set("durability", settings.durability()), Optional.of(settings));
+        SimulatedRing.builder().set("durability", settings.durability()), Optional.of(settings));
     IntStream.range(1, config.nodes()).forEach(any -> fleet.add(false));
     context.await(MAX_GROWTH, () -> fleet.disagreement().or(context.replicas()::disagreement));
     IntStream.range(0, config.clientNodes()).forEach(any -> fleet.add(true));

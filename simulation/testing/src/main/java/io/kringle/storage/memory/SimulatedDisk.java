@@ -1,14 +1,12 @@
 package io.kringle.storage.memory;
 
-import java.util.function.Supplier;
-import java.util.OptionalLong;
-import io.kringle.replication.Integrity;
 import io.kringle.Durability;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.Reads;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
@@ -30,10 +28,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -70,7 +70,6 @@ public final class SimulatedDisk {
   private boolean isUnclean;
 
   private Integrity integrity = Integrity.INTACT;
-
 
   /** The storage that the running node has open. */
   private Optional<Tables> opened = Optional.empty();
@@ -256,14 +255,6 @@ public final class SimulatedDisk {
   public void dropDamaged() {
     putBack(new Copy(durable.beforeDamage(), 0));
     integrity = Integrity.DAMAGED;
-  }
-
-  
-
-  public List<ArcStorage.Meta> remainingMetas() {
-    List<ArcStorage.Meta> metas = new ArrayList<>();
-    durable.latest().visit(Table.META, Keys.metas(), row -> metas.add(row.meta()));
-    return metas;
   }
 
   private static Result<Void> noSpace() {
@@ -466,7 +457,8 @@ public final class SimulatedDisk {
         world.after(nextDelay(), () -> callbacks.forEach(written -> written.accept(noSpace())));
       } else {
         beforeRows.ifPresent(meta -> submit(List.of(meta.get()), true, false, result -> {}));
-        submit(changes, false, false, result -> callbacks.forEach(written -> written.accept(result)));
+        submit(
+            changes, false, false, result -> callbacks.forEach(written -> written.accept(result)));
       }
     }
 
@@ -477,7 +469,8 @@ public final class SimulatedDisk {
       heldCallbacks = new ArrayList<>();
     }
 
-    private void submit(List<Change> changes, boolean isAtomic, boolean syncs, Consumer<Result<Void>> callback) {
+    private void submit(
+        List<Change> changes, boolean isAtomic, boolean syncs, Consumer<Result<Void>> callback) {
       inFlight.add(new PendingBatch(changes, isAtomic, world.now()));
       latency.begin(inFlight.getFirst().begunAt());
       world.after(

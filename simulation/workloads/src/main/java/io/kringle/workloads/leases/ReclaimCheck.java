@@ -87,7 +87,7 @@ final class ReclaimCheck {
     context.log("the lease holders are dead; measuring how soon their leases are granted again");
     detached.forEach(Belief::end);
     Map<String, Long> grantedAt = new HashMap<>();
-    // Two nodes wait, as a node may still restart to replace an outdated disk.
+    // Two nodes wait, as a node may still restart to reopen a disk that was full.
     for (Application node : context.random().some(context.fleet().callers(), 2)) {
       for (String name : names) {
         checker.acquire(

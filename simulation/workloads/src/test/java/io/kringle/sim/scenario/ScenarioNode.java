@@ -109,9 +109,7 @@ final class ScenarioNode {
           ArcStorage storage = disk.open(seen);
           NodeStack stack = new NodeStack(seen, codec, self, SETTINGS, storage, remembered);
           life = Optional.of(new Life(stack, storage));
-          stack
-              .replication()
-              .onOutdated(reason -> simulation.at(Duration.ZERO, () -> becomeNewMember(seeds)));
+
           enter(stack, seeds);
           return new Steps(stack);
         });
@@ -199,13 +197,6 @@ final class ScenarioNode {
   void restore() {
     checkDown();
     disk.putBack(backup.orElseThrow(() -> new IllegalStateException("there is no backup")));
-  }
-
-  /** Starts again without records, as a real node does once its disk is outdated. */
-  private void becomeNewMember(List<Endpoint> seeds) {
-    end();
-    loseDisk();
-    start(seeds);
   }
 
   private void endStep() {

@@ -219,6 +219,7 @@ final class PlantedBugs {
                         reply.pre(),
                         reply.asked(),
                         true,
+                        reply.restarted(),
                         Optional.empty())
                     : message);
   }
@@ -329,11 +330,7 @@ final class PlantedBugs {
           return super.send(
               to,
               message instanceof RestartNotice back
-                  ? new RestartNotice(
-                      back.bootId(),
-                      Math.max(before, back.start()),
-                      back.lossAccepted(),
-                      back.doubted())
+                  ? new RestartNotice(back.bootId(), Math.max(before, back.start()))
                   : message);
         }
       };

@@ -16,7 +16,7 @@ class TransactionsRunTest {
   @Test
   @Tag("long")
   void transactionsAreStrictlySerializableUnderAllFaults() {
-    int seeds = TestSize.of(2, 30);
+    int seeds = TestSize.of(4, 30);
 
     SeedRuns runs =
         SeedRuns.run(
