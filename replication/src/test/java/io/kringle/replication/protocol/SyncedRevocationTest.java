@@ -1,6 +1,5 @@
 package io.kringle.replication.protocol;
 
-import static io.kringle.replication.protocol.Outcomes.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Names;
@@ -21,15 +20,15 @@ final class SyncedRevocationTest {
 
   @Test
   void everyMemberSyncsARevocationButNoOtherDeletion() {
-    List.of(TOKEN, "key").forEach(key -> valueOf(ring.node().put(key, "value")));
+    List.of(TOKEN, "key").forEach(key -> Outcomes.valueOf(ring.node().put(key, "value")));
     // Changes of the group are synced too.
     ring.cluster().run(Duration.ofMinutes(1));
     requiredSyncs();
 
-    valueOf(ring.node().delete("key"));
+    Outcomes.valueOf(ring.node().delete("key"));
     assertThat(requiredSyncs()).containsExactly(0L, 0L, 0L);
 
-    valueOf(ring.node().delete(TOKEN));
+    Outcomes.valueOf(ring.node().delete(TOKEN));
     assertThat(requiredSyncs()).containsExactly(1L, 1L, 1L);
   }
 }
