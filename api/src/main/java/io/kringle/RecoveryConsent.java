@@ -10,6 +10,6 @@ public enum RecoveryConsent {
   /** Accepts losing the writes that this replica has not received. */
   LOSE_WRITES,
 
-  /** Also accepts losing the records that a replica has not received yet, or all those of a gap. */
+  /** Also accepts losing the records that a replica lacks or cannot read, or all those of a gap. */
   LOSE_RECORDS
 }

@@ -13,8 +13,10 @@ import java.util.List;
  * @param arc the range of ids
  * @param duration how long the arc has been unavailable
  * @param members the voters
+ * @param isIncomplete whether the reporting replica lacks records, and so cannot lead
  */
-public record UnavailableArc(long number, Arc arc, Duration duration, List<Member> members) {
+public record UnavailableArc(
+    long number, Arc arc, Duration duration, List<Member> members, boolean isIncomplete) {
   /**
    * The normal upper bound of a failover: 2.4 s to detect the failure, up to 0.4 s until a member
    * campaigns, and the votes. Only longer outages need an operator's attention.
@@ -36,13 +38,16 @@ public record UnavailableArc(long number, Arc arc, Duration duration, List<Membe
 
   /**
    * Whether a barred member keeps the arc from having a majority. No election is safe then: only
-   * that member and the missing ones may have had the latest writes.
+   * that member and the missing ones may have had the latest writes. An arc is blocked too if no
+   * member supplies the records that this replica lacks.
    */
   public boolean isBlocked() {
     long voting = members.stream().filter(each -> each.isReachable() && !each.isBarred()).count();
     // Of the others, one may lack its replica, or have only a part of it.
-    return (voting <= members.size() / 2 || isOverdue())
-        && members.stream().anyMatch(Member::isBarred);
+    boolean isBarred =
+        (voting <= members.size() / 2 || isOverdue())
+            && members.stream().anyMatch(Member::isBarred);
+    return isBarred || (isIncomplete && isOverdue());
   }
 
   /**

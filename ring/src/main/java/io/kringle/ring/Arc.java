@@ -78,6 +78,21 @@ public record Arc(Id from, Id to) {
     return Optional.of(id);
   }
 
+  /** Returns the parts of this arc that lie outside another: none, one or two. */
+  public List<Arc> without(Arc other) {
+    if (other.covers(this)) {
+      return List.of();
+    }
+    if (!overlaps(other)) {
+      return List.of(this);
+    }
+    if (other.contains(from)) {
+      return List.of(new Arc(other.to, canSplit(other.from) ? other.from : to));
+    }
+    Arc before = new Arc(from, other.from);
+    return canSplit(other.to) ? List.of(before, new Arc(other.to, to)) : List.of(before);
+  }
+
   /** Whether cutting at {@code at} leaves two arcs. */
   public boolean canSplit(Id at) {
     return contains(at) && !at.equals(from);

@@ -123,6 +123,25 @@ class ArcTest {
     assertThat(arc(a, b).covers(arc(c, d))).isEqualTo(one.containsAll(other));
   }
 
+  @Property(tries = 3000)
+  void withoutLeavesEachIdOutsideTheOtherArcOnce(
+      @ForAll @IntRange(max = POINTS - 1) int a,
+      @ForAll @IntRange(max = POINTS - 1) int b,
+      @ForAll @IntRange(max = POINTS - 1) int c,
+      @ForAll @IntRange(max = POINTS - 1) int d) {
+    Set<Integer> expected = model(a, b);
+    expected.removeAll(model(c, d));
+
+    List<Arc> parts = arc(a, b).without(arc(c, d));
+
+    assertThat(
+            parts.stream()
+                .flatMap(
+                    part ->
+                        IntStream.range(0, POINTS).filter(i -> part.contains(point(i))).boxed()))
+        .containsExactlyInAnyOrderElementsOf(expected);
+  }
+
   @Property
   void splitYieldsTwoDisjointArcsCoveringOriginal(
       @ForAll @IntRange(max = POINTS - 1) int a,

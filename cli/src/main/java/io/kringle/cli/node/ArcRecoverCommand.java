@@ -70,7 +70,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
 
   @Option(
       names = "--accept-incomplete",
-      description = "Recover the arc even if this node's replica has not received all records yet.")
+      description = "Recover an arc even if its best replica lacks records, or has corrupt ones.")
   private boolean acceptIncomplete;
 
   @Override

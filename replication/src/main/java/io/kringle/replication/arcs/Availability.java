@@ -112,7 +112,9 @@ public final class Availability {
         replica.configuration().voters().stream()
             .map(voter -> new UnavailableArc.Member(voter, isReachable(voter), isBarred(voter)))
             .toList();
-    return Optional.of(new UnavailableArc(replica.arc, replica.range(), duration(), members));
+    return Optional.of(
+        new UnavailableArc(
+            replica.arc, replica.range(), duration(), members, !replica.hasAllRecords()));
   }
 
   boolean isServed() {

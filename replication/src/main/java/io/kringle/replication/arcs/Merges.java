@@ -86,8 +86,9 @@ public final class Merges {
 
   /**
    * Handles the news that {@code arc}, with these past splits, was merged. A replica of the left
-   * arc that has the entry in its log applies it. Otherwise this node creates the merged arc empty,
-   * to receive a snapshot: it has made no promise there, as only the merge would have added it.
+   * arc that has the entry in its log applies it. Otherwise this node creates the merged arc
+   * without a log, to receive a snapshot: it has made no promise there, as only the merge would
+   * have added it.
    *
    * <p>After further splits and merges, a very stale replica may have ids outside the merged arc.
    * It ends only when all its ids are accounted for, as any arc that has them now may need this
@@ -157,7 +158,7 @@ public final class Merges {
             .filter(each -> each.isOf(node) && !groups.containsKey(each.arc()))
             .filter(each -> node.replicas.isFree(each.range(), each.arc()))
             .toList();
-    boolean keepsRecords = begun.stream().anyMatch(each -> !each.meta().installing());
+
     ArcStorage.Batch batch = node.storage.batch();
     for (RaftGroup group : over) {
       Replica replica = group.replica;
@@ -165,12 +166,10 @@ public final class Merges {
       node.removedReplicas.add(
           replica.arc, Math.max(merge.term(), term), merge, replica.splits.all(), batch);
       replica.log.erase(batch);
-      if (!keepsRecords) {
-        node.keyIndex.removeRecords(batch, replica.range());
-      }
     }
-    begun.forEach(each -> each.store(node, batch));
+    List<Replica> ended = over.stream().map(group -> group.replica).toList();
+    List<SkippedArc> stored = SkippedArc.succeed(ended, begun, node, batch);
     node.storage.commit(batch, result -> {});
-    begun.forEach(each -> each.begin(node, leads && keepsRecords));
+    stored.forEach(each -> each.begin(node, leads && !each.meta().installing()));
   }
 }

@@ -37,7 +37,6 @@ import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
@@ -345,6 +344,10 @@ public final class RaftGroup implements RoleTransitions {
   /** Steps down and applies the whole log, which an operator has declared committed. */
   void applyAll() {
     follow(replica.term(), Optional.empty());
+    if (!replica.hasAllRecords()) {
+      repair.abandon();
+      applier.applyCommitted();
+    }
     applier.commitTo(replica.log.last());
   }
 
@@ -388,27 +391,30 @@ public final class RaftGroup implements RoleTransitions {
       applier.commitTo(last);
     }
     if (!replica.isRetired()) {
-      destroy(List.of(), generation, batch -> node.replicas.setAside(replica.arc, batch));
+      ArcStorage.Batch batch = end(generation);
+      node.replicas.setAside(replica.arc, batch);
+      node.storage.commit(batch, result -> {});
+      node.replicas.forget(replica.arc);
     }
   }
 
   private void destroy(List<PastSplit> passed, long generation) {
-    destroy(passed, generation, batch -> node.keyIndex.removeRecords(batch, replica.range()));
+    ArcStorage.Batch batch = end(generation);
+    List<SkippedArc> missed =
+        SkippedArc.succeed(List.of(replica), SkippedArc.of(replica, passed), node, batch);
+    node.storage.commit(batch, result -> {});
+    node.replicas.forget(replica.arc);
+    missed.forEach(half -> half.begin(node, false));
   }
 
-  private void destroy(
-      List<PastSplit> passed, long generation, Consumer<ArcStorage.Batch> disposeOfRecords) {
+  /** Retires the replica, and returns a batch that removes all but its records. */
+  private ArcStorage.Batch end(long generation) {
     retire();
     node.world.report(replica.event("replica-removed").with("generation", generation));
     ArcStorage.Batch batch = node.storage.batch();
     node.removedReplicas.add(replica.arc, replica.term(), generation, batch);
     replica.log.erase(batch);
-    disposeOfRecords.accept(batch);
-    List<SkippedArc> missed = SkippedArc.of(replica, passed);
-    missed.forEach(half -> half.store(node, batch));
-    node.storage.commit(batch, result -> {});
-    node.replicas.forget(replica.arc);
-    missed.forEach(half -> half.begin(node, false));
+    return batch;
   }
 
   public void checkInvariants() {

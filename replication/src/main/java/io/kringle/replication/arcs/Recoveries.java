@@ -198,13 +198,13 @@ public final class Recoveries {
             + " its replicas had lost their latest ones",
         group);
     node.world.report(replica.event("arc-resumed").with("index", replica.applied()));
-    Batch batch = node.storage.batch();
     ArcMeta meta = replica.meta().recovered(resumed);
     if (replica.copied() >= replica.applied()) {
-      node.keyIndex.removeRecords(batch, resumed.arc());
-      meta = ArcMeta.awaitingSnapshot(resumed, meta.term());
+      meta =
+          ArcMeta.keepingRecords(
+              resumed, meta.term(), replica.applied(), meta.marks(), meta.time());
     }
-    replace(group, meta, batch, replica.isLeader(), result -> {});
+    replace(group, meta, node.storage.batch(), replica.isLeader(), result -> {});
     if (group.reinstatement.isExpected()) {
       node.doubts.clear(resumed.arc());
     }

@@ -8,6 +8,7 @@ import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,7 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
         group.replica.log.last(),
         group.replica.log.lastTerm(),
         group.replica.hasAllRecords() && group.replica.log.last() >= group.replica.copied(),
+        group.replica.recordsIndex(),
         group.replica.isBroken());
   }
 
@@ -107,20 +109,8 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
           "the arc (key range) cannot be recovered again: it has reached the maximum number of"
               + " forced recoveries");
     }
-    if (group.replica.isRepairing()) {
-      obstacles.add("this node has corrupt records");
-    }
-    answers.forEach(answer -> newer(answer, own).ifPresent(obstacles::add));
     majority().ifPresent(obstacles::add);
-    for (Response answer : answers) {
-      boolean isAhead =
-          answer.of(group.replica.arc).filter(held -> isFarther(held, own)).isPresent();
-      if (isAhead && group.replica.configuration().includes(answer.from())) {
-        obstacles.add(
-            "the replica of %s is more up to date; recover the arc on that node"
-                .formatted(answer.from()));
-      }
-    }
+    answers.forEach(answer -> better(answer, own).ifPresent(obstacles::add));
     return obstacles;
   }
 
@@ -132,52 +122,66 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
         .reduce(group.replica.generation(), Math::max);
   }
 
-  /**
-   * Reports a newer configuration that this replica has missed. A later lineage does not count
-   * where it lacks the records.
-   */
-  private static Optional<String> newer(Response answer, ReplicaInfo own) {
+  /** Reports a replica of the same ids from which the arc should be recovered instead. */
+  private static Optional<String> better(Response answer, ReplicaInfo own) {
     return answer.replicas().stream()
-        .filter(held -> held.generation() > own.generation())
-        .filter(
-            held ->
-                held.complete() || RecoveryFence.isSameLineage(held.generation(), own.generation()))
+        .filter(held -> isBetter(held, own))
         .findFirst()
         .map(
             held ->
-                "%s has a newer list of the members of arc %016x, and this replica may no longer be one of them"
-                    .formatted(answer.from(), held.arc()));
+                held.generation() > own.generation()
+                    ? "%s has a newer list of the members of arc %016x, and this replica may no longer be one of them"
+                        .formatted(answer.from(), held.arc())
+                    : "the replica of %s is more up to date; recover the arc on that node"
+                        .formatted(answer.from()));
   }
 
-  /** A majority with one complete replica can hold a normal election, as long as terms are left. */
+  /** No two replicas are better than each other, so that one of them can always be recovered. */
+  private static boolean isBetter(ReplicaInfo held, ReplicaInfo own) {
+    if (hasRecords(held) != hasRecords(own)) {
+      return hasRecords(held) && !held.broken();
+    }
+    boolean isSameArc = held.arc() == own.arc() && !held.broken();
+    if (isSameArc && held.complete() && own.complete()) {
+      return isAhead(held, own);
+    }
+    if (!isSameArc || held.generation() != own.generation()) {
+      return held.generation() > own.generation();
+    }
+    return held.complete() || (!own.complete() && held.recordsIndex() > own.recordsIndex());
+  }
+
+  private static boolean hasRecords(ReplicaInfo held) {
+    return held.complete() || held.recordsIndex() > 0;
+  }
+
+  /** Raft, section 5.4.1. */
+  private static boolean isAhead(ReplicaInfo one, ReplicaInfo other) {
+    return one.lastTerm() > other.lastTerm()
+        || (one.lastTerm() == other.lastTerm() && one.lastIndex() > other.lastIndex());
+  }
+
+  /** Reports a majority that can elect a complete replica, as long as terms are left. */
   private Optional<String> majority() {
     Configuration now = group.replica.configuration();
-    List<Peer> there = new ArrayList<>();
-    boolean anyComplete = false;
+    Map<Peer, ReplicaInfo> there = new LinkedHashMap<>();
     for (Peer voter : now.voters()) {
-      Optional<ReplicaInfo> held =
-          held(voter)
-              .filter(each -> !each.broken() && !group.availability.isBarred(voter))
-              .filter(each -> RecoveryFence.isSameLineage(each.generation(), now.generation()));
-      held.ifPresent(each -> there.add(voter));
-      anyComplete |= held.filter(ReplicaInfo::complete).isPresent();
+      held(voter)
+          .filter(each -> !each.broken() && !group.availability.isBarred(voter))
+          .filter(each -> RecoveryFence.isSameLineage(each.generation(), now.generation()))
+          .ifPresent(each -> there.put(voter, each));
     }
-    return there.size() >= now.majority()
-            && anyComplete
-            && RecoveryFence.hasNext(group.replica.term())
+    boolean canElect =
+        there.values().stream()
+            .filter(ReplicaInfo::complete)
+            .anyMatch(
+                candidate ->
+                    there.values().stream().filter(voter -> !isAhead(voter, candidate)).count()
+                        >= now.majority());
+    return canElect && RecoveryFence.hasNext(group.replica.term())
         ? Optional.of(
             "no recovery is needed, because a majority of the arc's replicas is available: "
-                + there)
+                + there.keySet())
         : Optional.empty();
-  }
-
-  private static boolean isFarther(ReplicaInfo held, ReplicaInfo own) {
-    if (held.broken() || !held.complete()) {
-      return false;
-    }
-    boolean isLonger =
-        held.lastTerm() > own.lastTerm()
-            || (held.lastTerm() == own.lastTerm() && held.lastIndex() > own.lastIndex());
-    return !own.complete() || isLonger;
   }
 }

@@ -9,6 +9,7 @@ import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.ring.Arc;
+import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ public final class KeyIndex {
   public void putRecords(ArcStorage.Batch batch, List<SnapshotMessage.Item> items) {
     for (SnapshotMessage.Item item : items) {
       batch.putRecord(item.id(), item.key(), item.record());
-      if (mayHaveValue(item.key(), item.record())) {
+      if (isIndexed(node.codec, item.key(), item.record())) {
         batch.putKey(item.key());
       } else {
         removeKey(batch, item.key());
@@ -102,10 +103,13 @@ public final class KeyIndex {
     batch.removeRecords(arc);
   }
 
-  /** A corrupt record counts, so that a scan finds the damage instead of omitting the key. */
-  private boolean mayHaveValue(String key, Bytes record) {
+  /**
+   * Whether the index has the key of a record. A corrupt record counts, so that a scan finds the
+   * damage instead of omitting the key.
+   */
+  public static boolean isIndexed(Codec codec, String key, Bytes record) {
     return !StorageKeys.isReserved(key)
-        && RecordChecksum.open(node.codec, record).map(Stored::isInKeyIndex).orElse(true);
+        && RecordChecksum.open(codec, record).map(Stored::isInKeyIndex).orElse(true);
   }
 
   /** Starts the background work, if there is any. Called twice a second. */

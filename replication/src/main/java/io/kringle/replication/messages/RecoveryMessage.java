@@ -31,6 +31,8 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
    *
    * @param generation of its newest configuration
    * @param complete whether it has all records up to {@code lastIndex}
+   * @param recordsIndex the entry up to which it has records throughout its range, perhaps with
+   *     gaps; 0 if it has only the beginning of a snapshot, or nothing
    * @param broken whether its disk has failed
    */
   record ReplicaInfo(
@@ -40,12 +42,14 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
       long lastIndex,
       long lastTerm,
       boolean complete,
+      long recordsIndex,
       boolean broken) {
     public ReplicaInfo {
       Ranges.notNegative("a generation", generation);
       Ranges.notNegative("a term", term);
       Ranges.notNegative("the last index", lastIndex);
       Ranges.notNegative("the last term", lastTerm);
+      Ranges.notNegative("an index", recordsIndex);
     }
   }
 

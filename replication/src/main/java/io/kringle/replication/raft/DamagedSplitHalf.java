@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * Lets a replica complete the split of its key range although the half that splits off has corrupt
  * records. The other members have applied the split, so none can supply the earlier records. The
- * replica therefore applies its log up to the split, and starts the half empty, to receive a
- * snapshot like a {@link SkippedArc}.
+ * replica therefore applies its log up to the split, and starts the half without a log, to receive
+ * a snapshot like a {@link SkippedArc}.
  *
  * @param split log index of the split
  * @param arc range of the half

@@ -32,7 +32,7 @@ public final class LogApplier {
   final Compaction compaction;
   private final LogTrimmer trimmer;
 
-  /** The half that its split discards; set only during that catch-up. */
+  /** The half that its split leaves to a snapshot; set only during that catch-up. */
   private Optional<DamagedSplitHalf> lost = Optional.empty();
 
   /** Receives the effects of applied entries. */
@@ -107,7 +107,7 @@ public final class LogApplier {
     }
   }
 
-  /** Resumes applying, and discards the half that a split will remove. */
+  /** Resumes applying, without repairing the half that a split will remove. */
   public void resumeWithout(DamagedSplitHalf half) {
     lost = Optional.of(half);
     applyCommitted();
@@ -206,14 +206,13 @@ public final class LogApplier {
     Configuration other = before.splitOff(split.at());
     ArcMeta half =
         isLost
-            ? ArcMeta.awaitingSnapshot(other, split.term())
+            ? ArcMeta.keepingRecords(
+                other, split.term(), index, replica.marks(), replica.clock.now())
             : ArcMeta.startingAt(other, split.term(), index, replica.marks(), replica.clock.now());
     replica.splits.add(new PastSplit(index, split.term(), half.configuration()));
     ArcStorage.Batch batch = node.storage.batch();
     Consumer<Result<Void>> saved = replica.save(batch);
-    if (isLost) {
-      node.keyIndex.removeRecords(batch, half.configuration().arc());
-    }
+
     batch.putMeta(number, Bytes.of(node.codec.encode(half)));
     node.storage.commit(batch, saved);
     if (replica.isAlive()) {

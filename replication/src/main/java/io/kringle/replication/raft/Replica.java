@@ -361,6 +361,17 @@ public final class Replica implements Journal.Writer {
     copied = Math.max(copied, index);
   }
 
+  /**
+   * Returns the entry up to which the records and the log cover the whole range, perhaps with gaps;
+   * 0 if the replica has only the beginning of a snapshot, or nothing.
+   */
+  public long recordsIndex() {
+    if (installing) {
+      return log.base() == 0 ? copied : 0;
+    }
+    return log.last();
+  }
+
   /** Whether no record follows a chunk of a scan. */
   public boolean isLastChunk(Arc scanned, List<StoredRecord> chunk) {
     return chunk.isEmpty()
@@ -377,7 +388,7 @@ public final class Replica implements Journal.Writer {
     return marks().epochs(RecoveryFence.recoveries(generation()));
   }
 
-  /** Whether the replica is waiting for the rest of a snapshot. */
+  /** Whether the replica is waiting for a snapshot, or for its rest. */
   public boolean isInstalling() {
     return installing;
   }

@@ -3,10 +3,14 @@ package io.kringle.replication.raft;
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.EntryWriter;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.ring.Arc;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -15,9 +19,12 @@ import java.util.List;
  *
  * <p>A member of a split arc is a member of both halves, and either half may need its vote. If its
  * log has the split, all earlier entries match (Raft's log matching), and it applies the split
- * after all ({@link LogApplier#applyKnown}). Otherwise it creates the other half empty, to receive
- * a snapshot. That is safe: it has made no promise there, as only the split would have added it.
- * The same holds for merges.
+ * after all ({@link LogApplier#applyKnown}). Otherwise it creates the other half without a log, to
+ * receive a snapshot. That is safe: it has made no promise there, as only the split would have
+ * added it. The same holds for merges.
+ *
+ * <p>Invariant: the node keeps its records of the range until that snapshot begins. The news of a
+ * split does not show that any member still has the other half.
  *
  * @param arc the arc's number
  * @param meta the metadata of the new replica
@@ -60,9 +67,47 @@ public record SkippedArc(long arc, ArcMeta meta) {
     return range.covers(half) && range.canSplit(half.from());
   }
 
-  /** Adds the metadata to the batch that removes or narrows the lagging replica. */
-  public void store(ReplicationContext node, ArcStorage.Batch batch) {
-    batch.putMeta(arc, Bytes.of(node.codec.encode(meta)));
+  /**
+   * Adds to a batch that ends or narrows replicas: it stores their successors, and removes the
+   * records that no successor covers. Returns the successors as they are stored.
+   */
+  public static List<SkippedArc> succeed(
+      List<Replica> ended,
+      List<SkippedArc> successors,
+      ReplicationContext node,
+      ArcStorage.Batch batch) {
+    for (Replica replica : ended) {
+      List<Arc> rest = List.of(replica.range());
+      for (SkippedArc successor : successors) {
+        rest = rest.stream().flatMap(part -> part.without(successor.range()).stream()).toList();
+      }
+      rest.forEach(part -> node.keyIndex.removeRecords(batch, part));
+    }
+    List<SkippedArc> stored = new ArrayList<>();
+    for (SkippedArc successor : successors) {
+      ArcMeta meta = successor.meta.installing() ? successor.inherit(ended, batch) : successor.meta;
+      batch.putMeta(successor.arc, Bytes.of(node.codec.encode(meta)));
+      stored.add(new SkippedArc(successor.arc, meta));
+    }
+    return stored;
+  }
+
+  /** Also writes the unapplied rows, because a recovery treats the whole log as committed. */
+  private ArcMeta inherit(List<Replica> ended, ArcStorage.Batch batch) {
+    List<Replica> sources = ended.stream().filter(each -> each.range().overlaps(range())).toList();
+    for (Replica source : sources) {
+      for (long index = source.applied() + 1; index <= source.log.last(); index++) {
+        if (source.log.entry(index) instanceof Entry.Rows rows) {
+          EntryWriter.write(rows, index, range(), source.node.codec, batch);
+        }
+      }
+    }
+    return ArcMeta.keepingRecords(
+        meta.configuration(),
+        meta.term(),
+        sources.stream().mapToLong(Replica::recordsIndex).max().orElse(0),
+        sources.stream().map(Replica::marks).reduce(ArcMarks.NONE, ArcMarks::mergedWith),
+        sources.stream().mapToLong(source -> source.clock.now()).min().orElse(0));
   }
 
   /** Starts the replica, which may campaign immediately. */

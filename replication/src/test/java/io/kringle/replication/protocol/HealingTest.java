@@ -2,18 +2,23 @@ package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.RecoveryConsent;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Records that are not what was written are noticed, never told, and mended. */
@@ -208,6 +213,50 @@ final class HealingTest {
     followerOf("key 7").disk.rot(other);
     cluster.run(AUDITS.multipliedBy(3));
     assertMended();
+  }
+
+  @Test
+  void replicasThatAreAllRepairingSupplyEachOther() {
+    grow(3);
+    Arc arc = leaderOf("key 7").replica.range();
+    List<String> keys =
+        IntStream.range(0, 50)
+            .mapToObj(i -> "key " + i)
+            .filter(key -> arc.contains(Id.ofKey(key)))
+            .toList();
+
+    for (Cluster.Node node : cluster.live()) {
+      String key = keys.get(node.number);
+      node.disk.rot(key);
+      node.later(Duration.ZERO, () -> replicaAt(node, key).replica.damaged(Id.ofKey(key)));
+    }
+    cluster.run(Duration.ofSeconds(5));
+
+    assertMended();
+  }
+
+  @Test
+  void operatorRecoversWithoutARecordThatIsCorruptEverywhere() {
+    grow(3);
+    cluster.live().forEach(node -> node.disk.rot("key 7"));
+    Cluster.Node node = nodeOf(leaderOf("key 7"));
+    String other = keyBeside("key 7");
+    assertThat(node.get("key 7").isOk()).isFalse();
+    cluster.run(UnavailableArc.MAX_ELECTION_TIME.multipliedBy(2));
+    assertThat(node.replication.unavailableArcs())
+        .singleElement()
+        .matches(UnavailableArc::isBlocked);
+    long arc = replicaAt(node, "key 7").replica.arc;
+
+    assertThat(cluster.live()).noneMatch(each -> recovers(each, arc, RecoveryConsent.LOSE_WRITES));
+    assertThat(cluster.live()).anyMatch(each -> recovers(each, arc, RecoveryConsent.LOSE_RECORDS));
+
+    assertThat(Outcomes.valueOf(node.get("key 7")).value()).isEmpty();
+    assertThat(Outcomes.valueOf(node.get(other)).value()).isPresent();
+  }
+
+  private static boolean recovers(Cluster.Node node, long arc, RecoveryConsent consent) {
+    return node.recover(arc, consent).fold(Recovery::recovered, replaced -> false);
   }
 
   private String keyBeside(String key) {

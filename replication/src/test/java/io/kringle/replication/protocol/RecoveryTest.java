@@ -217,7 +217,8 @@ class RecoveryTest {
     RaftGroup group = cluster.node(0).groups().get(0);
     Peer other = new Peer(Id.ofKey("other"), new Endpoint("10.0.0.9", 9), 9);
     RecoveryMessage.ReplicaInfo newer =
-        new RecoveryMessage.ReplicaInfo(99, group.replica.generation() + 1, 1, 1, 1, true, false);
+        new RecoveryMessage.ReplicaInfo(
+            99, group.replica.generation() + 1, 1, 1, 1, true, 1, false);
 
     Recovery found =
         new RecoverySurvey(group, List.of(new RecoverySurvey.Response(other, List.of(newer))))

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -31,13 +32,14 @@ import org.slf4j.Logger;
  *
  * <p>Meanwhile the replica applies nothing, does not lead and does not campaign. It still appends
  * and votes, which does not depend on records. As it stands still, it can copy the records of any
- * member that has applied at least as much: later entries overwrite them.
+ * member that has applied at least as much: later entries overwrite them. That member may be
+ * repairing another part.
  *
  * <p>The damage may lie in the other half of a split that the other members have already applied;
  * see {@link DamagedSplitHalf}.
  *
  * <p>If no other member has the records, the arc stays without a leader rather than serve wrong
- * data, and the log says why.
+ * data, until an operator recovers it without them.
  */
 public final class Repair {
   private static final Logger LOG = Logs.get(Repair.class);
@@ -111,6 +113,19 @@ public final class Repair {
     replica.repairing(false);
   }
 
+  /**
+   * Removes the corrupt rows of the replica, for a recovery. Blocks while it reads the whole arc.
+   */
+  public void abandon() {
+    ArcStorage.Batch batch = node.storage.batch();
+    node.storage
+        .scanAll(replica.range(), Optional.empty(), CHUNK_BYTES)
+        .filter(row -> !RecordChecksum.isIntact(row.record()))
+        .forEach(row -> node.keyIndex.removeRecord(batch, row.id(), row.key()));
+    end();
+    replica.write(batch);
+  }
+
   private void sendRequest() {
     timer.cancel();
     List<Peer> others =
@@ -165,7 +180,8 @@ public final class Repair {
   private void onRequest(Peer from, RepairMessage.RepairRequest request) {
     Arc wanted = new Arc(request.from(), request.to());
     boolean canHelp =
-        replica.hasAllRecords()
+        !replica.isInstalling()
+            && Stream.concat(damaged.stream(), next.stream()).noneMatch(wanted::overlaps)
             && replica.applied() >= request.applied()
             && replica.range().covers(wanted);
     if (!canHelp || !replica.configuration().includes(from)) {

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
  * <p>Records arrive in order, and the last key is persisted with each chunk. The next leader, or
  * this replica after a restart, resumes from there.
  *
- * <p>Invariants: while installing, base = applied = the snapshot's index, the log is empty, and the
- * replica holds all records of its range up to the cursor and none after it.
+ * <p>Invariants: once an offer is accepted, and while installing, base = applied = the snapshot's
+ * index, the log is empty, and the replica holds all records of its range up to the cursor and none
+ * after it.
  */
 public record SnapshotReceiver(
     Replica replica,
@@ -107,10 +108,10 @@ public record SnapshotReceiver(
       return;
     }
     ArcStorage.Batch batch = replica.node.storage.batch();
-    replica.node.keyIndex.removeRecords(batch, replica.range());
+    List<SkippedArc> missed =
+        SkippedArc.succeed(
+            List.of(replica), SkippedArc.of(replica, offer.splits()), replica.node, batch);
     replica.node.keyIndex.removeRecords(batch, offer.configuration().arc());
-    List<SkippedArc> missed = SkippedArc.of(replica, offer.splits());
-    missed.forEach(half -> half.store(replica.node, batch));
     replica.node.world.report(replica.event("snapshot-installing").with(from));
     replica.reset(offer);
     consistency.lost();

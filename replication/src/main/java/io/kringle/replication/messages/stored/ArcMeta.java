@@ -45,37 +45,59 @@ public record ArcMeta(
    */
   public ArcMeta recovered(Configuration alone) {
     long first = alone.generation();
-    return withEmptyLog(alone, first, first, false, splits, marks.recovered(first), time);
+    return withEmptyLog(alone, first, first, splits, marks.recovered(first), time);
   }
 
   /** Returns the metadata of an empty replica that waits for a snapshot. */
   public static ArcMeta awaitingSnapshot(Configuration configuration, long term) {
-    return withEmptyLog(configuration, term, 0, true, List.of(), ArcMarks.NONE, 0);
+    return keepingRecords(configuration, term, 0, ArcMarks.NONE, 0);
+  }
+
+  /**
+   * Returns the metadata of a replica that waits for a snapshot, and until then keeps outdated or
+   * incomplete records. Only an operator's recovery uses them.
+   *
+   * @param index the last entry that the records may reflect
+   */
+  public static ArcMeta keepingRecords(
+      Configuration configuration, long term, long index, ArcMarks marks, long time) {
+    return new ArcMeta(
+        configuration,
+        term,
+        Optional.empty(),
+        0,
+        0,
+        0,
+        true,
+        Optional.empty(),
+        List.of(),
+        marks,
+        time,
+        index);
   }
 
   /** Returns the metadata of a new replica that has all records, and an empty log after index. */
   public static ArcMeta startingAt(
       Configuration configuration, long term, long index, ArcMarks marks, long time) {
-    return withEmptyLog(configuration, term, index, false, List.of(), marks, time);
+    return withEmptyLog(configuration, term, index, List.of(), marks, time);
   }
 
   private static ArcMeta withEmptyLog(
       Configuration group,
       long term,
       long index,
-      boolean installing,
       List<PastSplit> splits,
       ArcMarks marks,
       long time) {
-    long baseTerm = installing ? 0 : term;
+
     return new ArcMeta(
         group,
         term,
         Optional.empty(),
         index,
-        baseTerm,
+        term,
         index,
-        installing,
+        false,
         Optional.empty(),
         splits,
         marks,

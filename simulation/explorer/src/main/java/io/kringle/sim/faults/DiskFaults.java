@@ -29,7 +29,7 @@ record DiskFaults(RingContext context, Fleet ring) {
         new Fault(FaultKind.FULL_DISK, () -> fill(several())),
         new Fault(FaultKind.FULL_DISK, () -> refuse(1)),
         new Fault(FaultKind.FULL_DISK, () -> refuse(several())),
-        new Fault(FaultKind.BIT_ROT, this::rot));
+        new Fault(FaultKind.BIT_ROT, () -> rot(context.losses().isConsulted() ? several() : 1)));
   }
 
   private int several() {
@@ -87,9 +87,13 @@ record DiskFaults(RingContext context, Fleet ring) {
     }
   }
 
-  private void rot() {
-    for (SimulatedMachine victim : some(1)) {
-      if (ring.mayForget(victim)) {
+  private void rot(int count) {
+    for (SimulatedMachine victim : some(count)) {
+      boolean isHarmless = ring.mayForget(victim);
+      if (isHarmless || context.losses().isConsulted()) {
+        if (!isHarmless) {
+          context.losses().permit(0, context.now());
+        }
         context.repairs().diskIsDamaged();
         victim
             .disk()

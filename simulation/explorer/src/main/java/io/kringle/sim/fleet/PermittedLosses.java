@@ -17,7 +17,7 @@ public final class PermittedLosses {
 
   PermittedLosses() {}
 
-  /** Lifts the {@link DiskLimits} on power cuts, rollbacks and damaged logs. */
+  /** Lifts the {@link DiskLimits} on power cuts, rollbacks, and damaged logs and records. */
   public void consult() {
     isConsulted = true;
   }

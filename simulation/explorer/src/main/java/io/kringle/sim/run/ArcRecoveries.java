@@ -52,7 +52,11 @@ final class ArcRecoveries {
   private void recover(SimulatedMachine member, UnavailableArc arc) {
     Kringle node = member.running().orElseThrow().kringle();
     context.onSuccess(
-        node.recover(HexFormat.of().toHexDigits(arc.number()), RecoveryConsent.LOSE_WRITES),
+        node.recover(
+            HexFormat.of().toHexDigits(arc.number()),
+            context.losses().isConsulted()
+                ? RecoveryConsent.LOSE_RECORDS
+                : RecoveryConsent.LOSE_WRITES),
         result -> {
           if (result.recovered()) {
             context.log(

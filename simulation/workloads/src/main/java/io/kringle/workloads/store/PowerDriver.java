@@ -28,7 +28,7 @@ public final class PowerDriver implements Driver {
   public static final Workload WORKLOAD =
       new Workload(
           "power",
-          "Write records and acquire leases while power cuts, old copies and damaged logs strike"
+          "Write records and acquire leases while power cuts, old copies and flipped bits strike"
               + " any number of disks. Check that the ring returns, that its replicas never"
               + " differ, that it loses only what a majority has forgotten and reports that, and"
               + " that versions and fencing tokens keep rising.",
