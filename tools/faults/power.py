@@ -216,7 +216,8 @@ def run(ring, durability):
             victims = choices.sample(ring.nodes, choices.randint(1, len(ring.nodes)))
             began = time.monotonic()
             cut(victims, disks)
-            if durability == 'os' and 2 * len(victims) > len(ring.nodes):
+            may_lose = durability == 'os' and 2 * len(victims) > len(ring.nodes)
+            if may_lose:
                 load.excused_periods.append((began - window, time.monotonic() + RESPONSE_DELAY))
             report(f'cut {number} of {", ".join(node.name for node in victims)}, after {load.summary()}')
             for node in victims:
@@ -225,8 +226,10 @@ def run(ring, durability):
                 node.launch()
             ring.await_whole()
             await_true(lambda: has_recovered(ring), 'the ring to recover')
-            if load.excused_periods:
+            if may_lose:
                 await_true(lambda: ring.findings(FINDING), f'the finding {FINDING}')
+                ring.call('POST', '/v1/ring/dismiss-loss', expect=(204,))
+                await_true(lambda: FINDING not in ring.call('GET', '/v1/ring/nodes').text, f'the end of {FINDING}')
             else:
                 check(FINDING not in ring.call('GET', '/v1/ring/nodes').text, f'the status has the finding {FINDING}')
         load.await_progress()
