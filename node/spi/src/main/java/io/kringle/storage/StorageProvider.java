@@ -2,6 +2,7 @@ package io.kringle.storage;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Integrity;
+import io.kringle.replication.StorageReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,7 +49,7 @@ public interface StorageProvider {
    * @param verdict the result of {@link ArcStorage#integrity}, which must be durable before
    *     anything is discarded
    * @throws DamagedStorageException if there is no such state, which is the default; the node then
-   *     starts as a new member
+   *     tries {@link #openRemains}
    * @throws IOException as {@link #open}
    */
   default ArcStorage openBeforeDamage(Path directory, StorageOptions options, Integrity verdict)
@@ -68,6 +69,28 @@ public interface StorageProvider {
    */
   default Optional<List<ArcStorage.Meta>> remainingMetas(Path directory) {
     return Optional.empty();
+  }
+
+  /**
+   * Opens a damaged storage for reading, without changing it. The node copies all that is readable
+   * into an empty storage, which it creates with {@link #openBeforeDamage}.
+   *
+   * @return empty if not even the metadata can be trusted, which is the default; the node then
+   *     starts as a new member
+   */
+  default Optional<Remains> openRemains(Path directory) throws IOException {
+    return Optional.empty();
+  }
+
+  /**
+   * A damaged storage. A read that meets the damage throws {@link java.io.UncheckedIOException}.
+   */
+  interface Remains extends StorageReader, AutoCloseable {
+    /** Returns the metadata of all arcs. */
+    List<ArcStorage.Meta> metas();
+
+    @Override
+    void close();
   }
 
   /** Returns the engines on the class path. */

@@ -43,9 +43,9 @@ final class HandoverTest {
     return ring;
   }
 
-  private static Redundancy redundancy(Cluster.Node node, long incarnation) {
+  private static boolean isSoleVoter(Cluster.Node node, long incarnation) {
     List<ArcStorage.Meta> metas = node.replication.node.storage.metas();
-    return Redundancy.of(metas, Cluster.codec(), node.peer.id(), incarnation);
+    return SoleVoter.ofAny(metas, Cluster.codec(), node.peer.id(), incarnation);
   }
 
   @Test
@@ -155,11 +155,11 @@ final class HandoverTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, ALONE", "2, IN_PAIRS", "3, AMPLE"})
-  void redundancyDependsOnTheGroupsInWhichANodeVotes(int nodes, Redundancy expected) {
+  @CsvSource({"1, true", "2, false", "3, false"})
+  void onlyALoneNodeIsTheSoleVoterOfAnArc(int nodes, boolean expected) {
     Cluster.Node node = Operator.ofRing(nodes).node();
 
-    assertThat(redundancy(node, node.peer.incarnation())).isEqualTo(expected);
-    assertThat(redundancy(node, node.peer.incarnation() + 1)).isEqualTo(Redundancy.AMPLE);
+    assertThat(isSoleVoter(node, node.peer.incarnation())).isEqualTo(expected);
+    assertThat(isSoleVoter(node, node.peer.incarnation() + 1)).isFalse();
   }
 }

@@ -81,7 +81,7 @@ class DamagedDiskOfProcessTest {
 
   /** A table is read block by block, so that damage is met only when a client reads there. */
   @Test
-  void damageFoundAtRuntimeRestartsNodeAsNewMember() throws IOException {
+  void nodeWithCorruptTableRestartsAndCatchesUp() throws IOException {
     try (ProcessRing ring = new ProcessRing(directory)) {
       ring.found(List.of("a", "b", "c"));
       writeAll(ring.web("a"));
@@ -100,7 +100,7 @@ class DamagedDiskOfProcessTest {
                   assertThat(value).endsWith(" " + i);
                 }
                 assertThat(ring.log("b"))
-                    .contains("ERROR", "cannot be read", "starts as a new member", "aside-1");
+                    .contains("ERROR", "cannot be read", "copying all readable records", "aside-1");
               });
     }
   }

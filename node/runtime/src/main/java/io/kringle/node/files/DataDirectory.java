@@ -85,6 +85,7 @@ public final class DataDirectory implements AutoCloseable {
       Identity identity;
       if (file.exists()) {
         identity = file.read();
+        finishReplacing(path);
         if (file.saysRecordsGoAside()) {
           setAside(path, identity);
         }
@@ -326,6 +327,19 @@ public final class DataDirectory implements AutoCloseable {
       return place;
     } catch (IOException failed) {
       throw NodeFiles.failure("cannot move the records of " + path + " to a backup", failed);
+    }
+  }
+
+  /** Replaces the records with those that {@code writer} creates, and keeps them as a backup. */
+  void replaceRecords(RecordBackups.Writer writer) throws IOException {
+    new RecordBackups(path).replace(records(), writer);
+  }
+
+  private static void finishReplacing(Path path) {
+    try {
+      new RecordBackups(path).finishReplacing(path.resolve(RECORDS));
+    } catch (IOException failed) {
+      throw NodeFiles.failure("cannot replace the damaged records of " + path, failed);
     }
   }
 

@@ -1,12 +1,14 @@
 package io.kringle.node.files;
 
 import io.kringle.common.io.FileTrees;
+import io.kringle.common.io.Logs;
 import io.kringle.common.io.SyncedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
 
 /**
  * Keeps a node's discarded data in backup directories, for an operator to examine. The directories
@@ -15,6 +17,39 @@ import java.util.stream.Stream;
  */
 record RecordBackups(Path directory) {
   private static final String PREFIX = "records.aside-";
+  private static final String REPLACEMENT = "records.new";
+
+  private static final Logger LOG = Logs.get(RecordBackups.class);
+
+  /** Creates a directory, and syncs its content. */
+  interface Writer {
+    void write(Path directory) throws IOException;
+  }
+
+  /** Replaces a directory atomically with a new one, and moves the old one to the backups. */
+  void replace(Path records, Writer writer) throws IOException {
+    Path partial = directory.resolve("records.partial");
+    FileTrees.delete(partial);
+    try {
+      writer.write(partial);
+      SyncedFiles.rename(partial, directory.resolve(REPLACEMENT));
+    } finally {
+      FileTrees.delete(partial);
+    }
+    finishReplacing(records);
+  }
+
+  /** Does nothing unless a replacement is complete, and a crash has kept it from its place. */
+  void finishReplacing(Path records) throws IOException {
+    Path replacement = directory.resolve(REPLACEMENT);
+    if (Files.exists(replacement)) {
+      if (Files.exists(records)) {
+        Path place = move(records);
+        LOG.warn("the damaged files are kept in {}", place);
+      }
+      SyncedFiles.rename(replacement, records);
+    }
+  }
 
   /** Moves a directory to the backups. */
   Path move(Path records) throws IOException {

@@ -9,7 +9,7 @@ import io.kringle.node.spi.ApiFailures;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Integrity;
 import io.kringle.replication.protocol.NoStorage;
-import io.kringle.replication.protocol.Redundancy;
+import io.kringle.replication.protocol.SoleVoter;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.StorageFailedException;
@@ -29,8 +29,10 @@ import org.slf4j.Logger;
  * <ul>
  *   <li>It backs up the damaged files, and continues with what was written before the damage. Its
  *       storage reports {@link Integrity#DAMAGED}, and its replica groups repair it.
- *   <li>If the storage has no such state, the node backs up all of it and starts as a new member.
- *   <li>If it is the only voter of an arc, it does neither unless {@code
+ *   <li>If the storage has no such state, the node backs up all of it, and continues in the same
+ *       way with a copy of what is readable.
+ *   <li>If not even the metadata is readable, it backs up everything, and starts as a new member.
+ *   <li>If it is the only voter of an arc, it does none of this unless {@code
  *       kringle.store.accept-damage} is set. No other node could repair it, so its storage then
  *       reports {@link Integrity#TRUNCATED}.
  * </ul>
@@ -84,25 +86,19 @@ public record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers 
     }
   }
 
-  /**
-   * Returns whether each replica group has a majority without this node, whose records are closed.
-   */
-  public boolean isKeptByOthers(DataDirectory directory) {
-    return redundancy(directory) == Redundancy.AMPLE;
-  }
-
   /** Opens the records up to the damage, if the node may continue with them. */
   private ArcStorage openDamaged(
       DataDirectory directory, DamagedStorageException damage, StorageOptions options)
       throws IOException {
-    boolean isAlone = redundancy(directory) == Redundancy.ALONE;
+    boolean isAlone = isSoleVoter(directory);
     if (isAlone && !config.storage().acceptDamage()) {
       throw ApiFailures.cannotStart(
           damage.getMessage()
               + ". No other node has these records. Restore the directory from a backup, or accept"
-              + " the loss of all later writes with kringle.store.accept-damage = true",
+              + " the loss of all that cannot be read with kringle.store.accept-damage = true",
           damage);
     }
+    Integrity verdict = isAlone ? Integrity.TRUNCATED : Integrity.DAMAGED;
     Path place = directory.records();
     StorageProvider engine = config.storageProvider();
     List<Path> files = engine.filesToRepair(place);
@@ -110,26 +106,27 @@ public record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers 
       directory.copyAside(files);
     }
     try {
-      ArcStorage before =
-          engine.openBeforeDamage(
-              place, options, isAlone ? Integrity.TRUNCATED : Integrity.DAMAGED);
+      ArcStorage before = engine.openBeforeDamage(place, options, verdict);
       LOG.error(
           "{}: continuing without the records that were written after the damage",
           damage.getMessage());
       return before;
     } catch (DamagedStorageException noSuchMoment) {
-      throw new RecordsLostException(String.valueOf(noSuchMoment.getMessage()));
+      String reason = String.valueOf(noSuchMoment.getMessage());
+      if (!new StorageSalvage(engine, options, codec).replace(directory, verdict, reason)) {
+        throw new RecordsLostException(reason);
+      }
+      return engine.open(Optional.of(place), options);
     }
   }
 
-  private Redundancy redundancy(DataDirectory directory) {
+  private boolean isSoleVoter(DataDirectory directory) {
     Optional<List<ArcStorage.Meta>> metas =
         config.storageProvider().remainingMetas(directory.records());
     if (metas.isEmpty() || metas.get().isEmpty()) {
-      boolean hasCopies = config.replicas() > 1 && !remembered.snapshot().isEmpty();
-      return hasCopies ? Redundancy.AMPLE : Redundancy.ALONE;
+      return config.replicas() == 1 || remembered.snapshot().isEmpty();
     }
     Identity self = directory.identity();
-    return Redundancy.of(metas.get(), codec, self.id(), self.incarnation());
+    return SoleVoter.ofAny(metas.get(), codec, self.id(), self.incarnation());
   }
 }

@@ -65,9 +65,6 @@ interface NodeInstance {
      */
     boolean fallBack(KringleException failure);
 
-    /** Moves damaged records aside if other nodes have them all, and returns whether it did. */
-    boolean giveUpDamaged(String reason);
-
     /** Forgets the ring and its peers. */
     void forgetRing();
 

@@ -2,9 +2,7 @@ package io.kringle.node.process;
 
 import io.kringle.Finding;
 import io.kringle.KringleException;
-import io.kringle.codec.KryoCodec;
 import io.kringle.common.io.DaemonThreads;
-import io.kringle.node.Schemas;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.entry.RingMemory;
 import io.kringle.node.files.DataDirectory;
@@ -13,7 +11,6 @@ import io.kringle.node.files.LeftMarker;
 import io.kringle.node.files.NodeSecurity;
 import io.kringle.node.files.PeersFile;
 import io.kringle.node.files.RecordsLostException;
-import io.kringle.node.files.StorageOpener;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.ring.Endpoint;
@@ -180,22 +177,6 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
       forgetRing();
     }
     return true;
-  }
-
-  private void becomeNewMember(String reason) {
-    data().ifPresent(kept -> kept.becomeNewMember(reason, random));
-  }
-
-  @Override
-  public boolean giveUpDamaged(String reason) {
-    NodeConfig role = reachability.config();
-    StorageOpener storage = new StorageOpener(role, new KryoCodec(Schemas.all()), memory.peers());
-    boolean isReplaceable =
-        role.persistsRecords() && data().filter(storage::isKeptByOthers).isPresent();
-    if (isReplaceable) {
-      becomeNewMember(reason);
-    }
-    return isReplaceable;
   }
 
   @Override

@@ -220,7 +220,7 @@ final class RestartingSupervisor implements Supervisor {
     } catch (KringleException failed) {
       current = null;
       instance.close();
-      if (StorageErrors.damage(failed).isPresent() && mayStartAgain() && giveUpDamaged(failed)) {
+      if (StorageErrors.damage(failed).isPresent() && mayStartAgain()) {
         return startInstance();
       }
       throw failed;
@@ -340,7 +340,7 @@ final class RestartingSupervisor implements Supervisor {
               thrown));
       return;
     }
-    var unusedIsNewMember = giveUpDamaged(thrown);
+
     LOG.warn("restarting the node (restart {} of at most {})", restarts.size(), config.restarts());
     restart();
   }
@@ -354,11 +354,6 @@ final class RestartingSupervisor implements Supervisor {
     }
     restarts.add(now);
     return true;
-  }
-
-  /** Returns whether the node starts as a new member next, because its records are damaged. */
-  private boolean giveUpDamaged(Throwable thrown) {
-    return StorageErrors.damage(thrown).filter(factory::giveUpDamaged).isPresent();
   }
 
   private void restart() {

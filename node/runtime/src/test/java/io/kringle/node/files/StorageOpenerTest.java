@@ -69,7 +69,6 @@ final class StorageOpenerTest {
     assertThatThrownBy(() -> open(false))
         .hasMessageContainingAll("bad checksum", "kringle.store.accept-damage");
 
-    assertThat(opener("client", false).isKeptByOthers(directory)).isFalse();
     assertThat(directory.records().resolve("log")).hasContent("writes");
   }
 
@@ -120,7 +119,6 @@ final class StorageOpenerTest {
 
     assertThat(data.resolve("records.aside-1/log")).hasContent("writes");
     assertThat(directory.records().resolve("verdict")).hasContent("DAMAGED");
-    assertThat(opener("client", false).isKeptByOthers(directory)).isTrue();
   }
 
   @Test

@@ -118,11 +118,6 @@ final class RestartingSupervisorTest {
     }
 
     @Override
-    public boolean giveUpDamaged(String reason) {
-      return false;
-    }
-
-    @Override
     public void forgetRing() {
       forgetting.run();
     }

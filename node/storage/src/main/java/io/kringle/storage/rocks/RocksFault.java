@@ -1,5 +1,7 @@
 package io.kringle.storage.rocks;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.storage.DamagedStorageException;
@@ -7,12 +9,19 @@ import io.kringle.storage.StorageFailedException;
 import io.kringle.storage.table.Done;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
-/** Remembers the first failure of a database, which ends all writing. Thread-safe. */
+/**
+ * Remembers the first failure of a database, which ends all writing. Corruption is also noted in a
+ * file, because RocksDB finds it only when a read or a compaction reaches it. Thread-safe.
+ */
 final class RocksFault {
+  private static final String CORRUPT = "corrupt.txt";
+
   private final Path directory;
   private volatile Optional<String> message = Optional.empty();
 
@@ -23,6 +32,18 @@ final class RocksFault {
 
   RocksFault(Path directory) {
     this.directory = directory;
+  }
+
+  static boolean isCorrupt(Path directory) {
+    return Files.exists(directory.resolve(CORRUPT));
+  }
+
+  /** Throws if an earlier instance has met corruption. */
+  static void checkNotCorrupt(Path directory) throws IOException {
+    if (isCorrupt(directory)) {
+      String error = new String(Files.readAllBytes(directory.resolve(CORRUPT)), UTF_8);
+      throw new DamagedStorageException("storage directory " + directory + " is damaged: " + error);
+    }
   }
 
   Optional<String> message() {
@@ -45,7 +66,12 @@ final class RocksFault {
       if (message.isEmpty()) {
         write.run();
       }
-    } catch (RocksDBException | IOException e) {
+    } catch (RocksDBException e) {
+      remember(e);
+      if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption) {
+        noteCorruption(e);
+      }
+    } catch (IOException e) {
       remember(e);
     }
     return result();
@@ -55,10 +81,20 @@ final class RocksFault {
   UncheckedIOException unreadable(RocksDBException e) {
     remember(e);
     String what = "storage directory " + directory + " cannot be read: " + e.getMessage();
-    return new UncheckedIOException(
-        RocksTables.isDamage(e)
-            ? new DamagedStorageException(what, e)
-            : new StorageFailedException(what, e));
+    if (!RocksTables.isDamage(e)) {
+      return new UncheckedIOException(new StorageFailedException(what, e));
+    }
+    noteCorruption(e);
+    return new UncheckedIOException(new DamagedStorageException(what, e));
+  }
+
+  private synchronized void noteCorruption(RocksDBException e) {
+    try {
+      Files.writeString(directory.resolve(CORRUPT), String.valueOf(e.getMessage()));
+    } catch (IOException unwritable) {
+      // The next instance meets the corruption again.
+      e.addSuppressed(unwritable);
+    }
   }
 
   /** Whether RocksDB has refused a call because an earlier write failed. */

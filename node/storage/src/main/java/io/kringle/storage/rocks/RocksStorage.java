@@ -27,7 +27,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -46,7 +45,8 @@ import org.rocksdb.WALRecoveryMode;
  *
  * <p>The first failed write ends all writing, because the state of the disk is unknown afterwards:
  * every later commit fails with {@code UNAVAILABLE} and the same message, until the storage is
- * reopened. A failed read throws {@link UncheckedIOException}.
+ * reopened. A failed read throws {@link UncheckedIOException}. A storage that has met a corrupt
+ * table does not open again.
  *
  * <p>Not thread-safe, except for {@link #syncs()} and {@link #slowCommits}. The threads of {@link
  * LogSyncs} wait for the disk. A commit never waits for a flush or a compaction, so callers must
@@ -183,6 +183,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
 
   private static IntegrityMarker prepare(Path directory) throws IOException {
     RocksTables.prepare(directory);
+    RocksFault.checkNotCorrupt(directory);
     return IntegrityMarker.read(directory, PageCache.identity(directory));
   }
 
@@ -210,13 +211,9 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
    * be read. The metadata may be stale.
    */
   public static Optional<List<Meta>> remainingMetas(Path directory) {
-    try (RocksTables remains = RocksTables.openRemains(directory)) {
-      List<Meta> metas = new ArrayList<>();
-      remains.visit(Table.META, null, Keys.metas(), row -> metas.add(row.meta()));
-      return Optional.of(metas);
-    } catch (IOException | RocksDBException unreadable) {
-      return Optional.empty();
-    }
+    Optional<RocksRemains> remains = RocksRemains.open(directory);
+    remains.ifPresent(RocksRemains::close);
+    return remains.map(RocksRemains::metas);
   }
 
   @Override

@@ -37,14 +37,22 @@ public final class RocksStorageProvider implements StorageProvider {
     return RocksStorage.openBeforeDamage(directory, options, verdict);
   }
 
-  /** Returns the write-ahead logs. */
+  /** Returns the write-ahead logs, unless the damage is known to be in a table. */
   @Override
   public List<Path> filesToRepair(Path directory) throws IOException {
-    return LogScan.logs(directory);
+    return RocksFault.isCorrupt(directory) ? List.of() : LogScan.logs(directory);
   }
 
   @Override
   public Optional<List<ArcStorage.Meta>> remainingMetas(Path directory) {
     return RocksStorage.remainingMetas(directory);
+  }
+
+  /** With a gap in a write-ahead log, the tables show a state that has never existed. */
+  @Override
+  public Optional<Remains> openRemains(Path directory) throws IOException {
+    return LogScan.findDamage(directory).isPresent()
+        ? Optional.empty()
+        : RocksRemains.open(directory).map(Remains.class::cast);
   }
 }

@@ -112,7 +112,7 @@ final class RocksTables implements AutoCloseable {
     }
   }
 
-  /** Opens a damaged directory read-only, skipping the corrupt records of its logs. */
+  /** Opens a damaged directory read-only, despite corrupt tables and records of its logs. */
   static RocksTables openRemains(Path directory) throws IOException {
     NativeLibrary.load(directory);
     RocksTuning tuning =
@@ -123,7 +123,8 @@ final class RocksTables implements AutoCloseable {
       // The key index, which is the last table, is not needed here.
       List<ColumnFamilyDescriptor> tables = descriptors(tuning).subList(0, Table.values().length);
       RocksDB database =
-          RocksDB.openReadOnly(tuning.database, directory.toString(), tables, families);
+          RocksDB.openReadOnly(
+              tuning.database.setParanoidChecks(false), directory.toString(), tables, families);
       return new RocksTables(tuning, database, families);
     } catch (RocksDBException e) {
       tuning.close();

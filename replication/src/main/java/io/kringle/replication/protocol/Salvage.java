@@ -1,0 +1,176 @@
+package io.kringle.replication.protocol;
+
+import io.kringle.common.Bytes;
+import io.kringle.replication.ArcStorage.Batch;
+import io.kringle.replication.ArcStorage.LogEntry;
+import io.kringle.replication.ArcStorage.Meta;
+import io.kringle.replication.ArcStorage.RecordKey;
+import io.kringle.replication.ArcStorage.StoredRecord;
+import io.kringle.replication.StorageReader;
+import io.kringle.replication.context.KeyIndex;
+import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.EntryWriter;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Codec;
+import io.kringle.ring.Id;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Copies what can still be read of a corrupt storage into an empty one, and rebuilds the key index.
+ * A replica that lacks any record or log entry afterwards keeps the rest until a snapshot replaces
+ * it, in case no other member has a better copy (ADR 14).
+ */
+public final class Salvage {
+  private static final int CHUNK_BYTES = 1 << 20;
+
+  /** The precision with which the end of an unreadable range is found: 2^-32 of the circle. */
+  private static final Id MIN_STEP = Id.fromWords(1L << Integer.SIZE, 0, 0);
+
+  private final StorageReader source;
+  private final Codec codec;
+  private final Consumer<Consumer<Batch>> target;
+  private final List<Arc> unreadable = new ArrayList<>();
+  private final List<Arc> incomplete = new ArrayList<>();
+
+  private Salvage(StorageReader source, Codec codec, Consumer<Consumer<Batch>> target) {
+    this.source = source;
+    this.codec = codec;
+    this.target = target;
+  }
+
+  /**
+   * Makes the copy, and returns the ranges of the replicas that are incomplete.
+   *
+   * @param source throws {@link UncheckedIOException} from each read that meets damage
+   * @param target commits a batch that its argument fills, and waits for that
+   */
+  public static List<Arc> copy(
+      StorageReader source, List<Meta> metas, Codec codec, Consumer<Consumer<Batch>> target) {
+    Salvage salvage = new Salvage(source, codec, target);
+    Optional<Id> next = Optional.of(Id.ZERO);
+    while (next.isPresent()) {
+      next = salvage.copyRecords(next.get()).flatMap(salvage::skipDamage);
+    }
+    metas.forEach(salvage::copyArc);
+    return List.copyOf(salvage.incomplete);
+  }
+
+  /**
+   * Copies the records from an id on. If it meets damage, it returns the id that it has reached.
+   */
+  private Optional<Id> copyRecords(Id from) {
+    Optional<RecordKey> last = Optional.empty();
+    // Smaller and smaller chunks get as close to the damage as possible.
+    for (int bytes = CHUNK_BYTES; bytes > 0; ) {
+      Optional<List<StoredRecord>> chunk = scan(from, last, bytes);
+      if (chunk.isEmpty()) {
+        bytes /= 2;
+      } else if (chunk.get().isEmpty()) {
+        return Optional.empty();
+      } else {
+        target.accept(batch -> chunk.get().forEach(row -> put(row, batch)));
+        last = Optional.of(StoredRecord.lastKey(chunk.get()));
+      }
+    }
+    return Optional.of(last.map(RecordKey::id).orElse(from));
+  }
+
+  private void put(StoredRecord row, Batch batch) {
+    batch.putRecord(row.id(), row.key(), row.record());
+    if (KeyIndex.isIndexed(codec, row.key(), row.record())) {
+      batch.putKey(row.key());
+    }
+  }
+
+  /** Returns the next id from which records can be read, by an exponential search. */
+  private Optional<Id> skipDamage(Id start) {
+    Id skipped = start;
+    Id step = MIN_STEP;
+    while (true) {
+      Id next = skipped.plus(step);
+      boolean isPastEnd = next.compareTo(skipped) <= 0;
+      if (!isPastEnd && scan(next, Optional.empty(), 1).isEmpty()) {
+        skipped = next;
+        step = step.plus(step);
+      } else if (!step.equals(MIN_STEP)) {
+        step = MIN_STEP;
+      } else {
+        unreadable.add(new Arc(start, isPastEnd ? Id.ZERO : next));
+        return isPastEnd ? Optional.empty() : Optional.of(next);
+      }
+    }
+  }
+
+  private Optional<List<StoredRecord>> scan(Id from, Optional<RecordKey> after, int bytes) {
+    return read(() -> source.scan(new Arc(from, Id.ZERO), after, bytes));
+  }
+
+  private void copyArc(Meta stored) {
+    long arc = stored.arc();
+    boolean isLogReadable = visitLog(arc, 0, entries -> {});
+    if (codec.decode(stored.meta().array()) instanceof ArcMeta meta
+        && !(isLogReadable
+            && unreadable.stream().noneMatch(meta.configuration().arc()::overlaps))) {
+      keepRecords(arc, meta);
+    } else if (isLogReadable) {
+      copyLog(arc, 0, (entry, batch) -> batch.putLog(arc, entry.index(), entry.entry()));
+      target.accept(batch -> batch.putMeta(arc, stored.meta()));
+    }
+  }
+
+  /** Writes the unapplied rows, because a recovery treats the whole log as committed. */
+  private void keepRecords(long arc, ArcMeta meta) {
+    Arc range = meta.configuration().arc();
+    long[] index = {meta.installing() ? (meta.base() == 0 ? meta.copied() : 0) : meta.applied()};
+    copyLog(
+        arc,
+        meta.applied() + 1,
+        (entry, batch) -> {
+          index[0] = entry.index();
+          if (codec.decode(entry.entry().array()) instanceof Entry.Rows rows) {
+            EntryWriter.write(rows, entry.index(), range, codec, batch);
+          }
+        });
+    ArcMeta kept =
+        ArcMeta.keepingRecords(
+            meta.configuration(), meta.term(), index[0], meta.marks(), meta.time());
+    target.accept(batch -> batch.putMeta(arc, Bytes.of(codec.encode(kept))));
+    incomplete.add(range);
+  }
+
+  private void copyLog(long arc, long first, BiConsumer<LogEntry, Batch> writer) {
+    visitLog(
+        arc,
+        first,
+        entries -> target.accept(batch -> entries.forEach(entry -> writer.accept(entry, batch))));
+  }
+
+  /** Visits a log in chunks, and returns whether it was readable to its end. */
+  private boolean visitLog(long arc, long first, Consumer<List<LogEntry>> visitor) {
+    Optional<List<LogEntry>> chunk = log(arc, first);
+    while (chunk.isPresent() && !chunk.get().isEmpty()) {
+      visitor.accept(chunk.get());
+      chunk = log(arc, chunk.get().get(chunk.get().size() - 1).index() + 1);
+    }
+    return chunk.isPresent();
+  }
+
+  private Optional<List<LogEntry>> log(long arc, long first) {
+    return read(() -> source.log(arc, first, Long.MAX_VALUE, CHUNK_BYTES));
+  }
+
+  private static <T> Optional<T> read(Supplier<T> read) {
+    try {
+      return Optional.of(read.get());
+    } catch (UncheckedIOException damage) {
+      return Optional.empty();
+    }
+  }
+}
