@@ -88,7 +88,11 @@ final class BackupCommandTest {
       assertThat(err.toString()).contains("truncated");
       assertThat(restored.store().get("greeting").await().isPresent()).isFalse();
 
-      assertThat(run(Exit.DONE, restored, "restore", name)).startsWith("restored 2 records");
+      Runnable restore =
+          () ->
+              assertThat(run(Exit.DONE, restored, "restore", name))
+                  .startsWith("restored 2 records");
+      assertThat(answering("", restore)).contains("revoked tokens may have come back");
       assertThat(restored.store().get("greeting").await().text()).contains("hello");
       assertThat(restored.store().forEach(".kringle/", entry -> {}).await()).isEqualTo(2);
 
