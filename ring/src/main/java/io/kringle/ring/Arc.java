@@ -93,6 +93,11 @@ public record Arc(Id from, Id to) {
     return canSplit(other.to) ? List.of(before, new Arc(other.to, to)) : List.of(before);
   }
 
+  /** Returns the parts of this arc that lie inside another: none, one or two. */
+  public List<Arc> within(Arc other) {
+    return other.isCircle() ? List.of(this) : without(new Arc(other.to, other.from));
+  }
+
   /** Whether cutting at {@code at} leaves two arcs. */
   public boolean canSplit(Id at) {
     return contains(at) && !at.equals(from);

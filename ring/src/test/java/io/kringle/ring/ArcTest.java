@@ -124,22 +124,24 @@ class ArcTest {
   }
 
   @Property(tries = 3000)
-  void withoutLeavesEachIdOutsideTheOtherArcOnce(
+  void withoutAndWithinMatchSetSemantics(
       @ForAll @IntRange(max = POINTS - 1) int a,
       @ForAll @IntRange(max = POINTS - 1) int b,
       @ForAll @IntRange(max = POINTS - 1) int c,
       @ForAll @IntRange(max = POINTS - 1) int d) {
-    Set<Integer> expected = model(a, b);
-    expected.removeAll(model(c, d));
+    Set<Integer> outside = model(a, b);
+    outside.removeAll(model(c, d));
+    Set<Integer> inside = model(a, b);
+    inside.retainAll(model(c, d));
 
-    List<Arc> parts = arc(a, b).without(arc(c, d));
+    assertThat(pointsOf(arc(a, b).without(arc(c, d)))).containsExactlyInAnyOrderElementsOf(outside);
+    assertThat(pointsOf(arc(a, b).within(arc(c, d)))).containsExactlyInAnyOrderElementsOf(inside);
+  }
 
-    assertThat(
-            parts.stream()
-                .flatMap(
-                    part ->
-                        IntStream.range(0, POINTS).filter(i -> part.contains(point(i))).boxed()))
-        .containsExactlyInAnyOrderElementsOf(expected);
+  private static List<Integer> pointsOf(List<Arc> arcs) {
+    return arcs.stream()
+        .flatMap(arc -> IntStream.range(0, POINTS).filter(i -> arc.contains(point(i))).boxed())
+        .toList();
   }
 
   @Property

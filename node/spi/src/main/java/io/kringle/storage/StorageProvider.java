@@ -73,7 +73,8 @@ public interface StorageProvider {
 
   /**
    * Opens a damaged storage for reading, without changing it. The node copies all that is readable
-   * into an empty storage, which it creates with {@link #openBeforeDamage}.
+   * into an empty storage. If writes are missing, it then opens that with {@link
+   * #openBeforeDamage}.
    *
    * @return empty if not even the metadata can be trusted, which is the default; the node then
    *     starts as a new member
@@ -88,6 +89,12 @@ public interface StorageProvider {
   interface Remains extends StorageReader, AutoCloseable {
     /** Returns the metadata of all arcs. */
     List<ArcStorage.Meta> metas();
+
+    /** As {@link ArcStorage#sequence}. */
+    long sequence();
+
+    /** As {@link ArcStorage#integrity}; what is unreadable does not count. */
+    Integrity integrity();
 
     @Override
     void close();

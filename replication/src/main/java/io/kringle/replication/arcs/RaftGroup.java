@@ -121,6 +121,11 @@ public final class RaftGroup implements RoleTransitions {
     election.restarted();
   }
 
+  /** Starts to repair the gaps that a corrupt table has left, before the replica serves. */
+  public void repairUnreadable() {
+    repair.beginUnreadable();
+  }
+
   /** Gives up any role, because the node has learned that its disk has lost writes. */
   void lostWrites() {
     reinstatement.cancel();
@@ -393,6 +398,7 @@ public final class RaftGroup implements RoleTransitions {
     if (!replica.isRetired()) {
       ArcStorage.Batch batch = end(generation);
       node.replicas.setAside(replica.arc, batch);
+      node.unreadable.clear(replica.range(), batch);
       node.storage.commit(batch, result -> {});
       node.replicas.forget(replica.arc);
     }

@@ -21,8 +21,6 @@ import java.util.TreeMap;
  * <p>Invariant: after a loss, the {@link #sequence} exceeds every number that was reported before.
  */
 public final class Doubts {
-  /** The metadata key of this table; no arc has this number. */
-  private static final long META_KEY = -1;
 
   /** More changes than any storage makes. */
   static final long JUMP = 1L << 44;
@@ -132,7 +130,7 @@ public final class Doubts {
             .map(each -> new LostWrites.Border(each.getKey(), each.getValue()))
             .toList();
     ArcStorage.Batch batch = storage.batch();
-    batch.putMeta(META_KEY, Bytes.of(codec.encode(new LostWrites(offset, all))));
+    batch.putMeta(LostWrites.META_KEY, Bytes.of(codec.encode(new LostWrites(offset, all))));
     batch.requireSync();
     storage.commitAhead(
         batch,

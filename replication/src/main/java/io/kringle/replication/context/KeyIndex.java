@@ -101,6 +101,7 @@ public final class KeyIndex {
       pruneFrom = "";
     }
     batch.removeRecords(arc);
+    node.unreadable.clear(arc, batch);
   }
 
   /**

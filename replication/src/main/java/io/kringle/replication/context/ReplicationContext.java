@@ -50,6 +50,7 @@ public final class ReplicationContext extends RequestContext {
   public final MemberLiveness liveness;
   public final MemberDisks memberDisks;
   public final Doubts doubts;
+  public final UnreadableRecords unreadable;
 
   /** The peers that are leaving permanently, possibly including this node. */
   public final LeavingPeers leavingPeers = new LeavingPeers();
@@ -152,6 +153,7 @@ public final class ReplicationContext extends RequestContext {
     this.removedReplicas = new RemovedReplicas(codec);
     this.liveness = new MemberLiveness(ring);
     this.doubts = new Doubts(storage, codec);
+    this.unreadable = new UnreadableRecords(codec);
     this.memberDisks = new MemberDisks(codec, replicas::isGroupMember);
   }
 

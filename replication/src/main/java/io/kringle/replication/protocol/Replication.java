@@ -53,6 +53,7 @@ import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.DiskReport;
 import io.kringle.replication.messages.stored.LostWrites;
 import io.kringle.replication.messages.stored.RemovedReplica;
+import io.kringle.replication.messages.stored.UnreadableRanges;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.replication.requests.OperationServer;
@@ -161,6 +162,8 @@ public final class Replication {
         subjects.setAside().restore(stored.arc(), kept);
       } else if (meta instanceof LostWrites lost) {
         node.doubts.restore(lost);
+      } else if (meta instanceof UnreadableRanges ranges) {
+        node.unreadable.restore(ranges);
       } else if (meta instanceof AppliedEntries entries) {
         applied = entries.positions();
       } else if (meta instanceof DiskReport.All heard) {
@@ -172,6 +175,7 @@ public final class Replication {
         group.election.begin();
       }
     }
+    groups.all().forEach(RaftGroup::repairUnreadable);
     trackApplied(applied);
     diskCheck.begin();
     initialReplicas.begin();
@@ -479,6 +483,7 @@ public final class Replication {
     RaftGroup group = new RaftGroup(node, transfers, groups.subjects, arc, meta);
     groups.add(group);
     node.removedReplicas.opened(arc);
+    group.repairUnreadable();
     return group;
   }
 

@@ -47,6 +47,7 @@ import io.kringle.replication.messages.stored.RowChange;
 import io.kringle.replication.messages.stored.SpaceCharge;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.messages.stored.UnreadableRanges;
 import io.kringle.replication.records.RecordMessage;
 import io.kringle.replication.service.collections.CollectionMessage;
 import io.kringle.replication.transactions.TransactionMessage;
@@ -233,6 +234,8 @@ public final class ReplicationWireNumbers {
         .addCarried(545, LostWrites.class)
         .add(546, LostWrites.Border.class)
         .addCarried(547, AppliedEntries.class)
-        .add(548, AppliedEntries.Position.class);
+        .add(548, AppliedEntries.Position.class)
+        .addCarried(149, UnreadableRanges.class)
+        .add(343, UnreadableRanges.Range.class);
   }
 }

@@ -7,25 +7,32 @@ import io.kringle.replication.ArcStorage.Meta;
 import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.replication.StorageReader;
+import io.kringle.replication.backup.SetAsideReplica;
 import io.kringle.replication.context.KeyIndex;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.EntryWriter;
+import io.kringle.replication.messages.stored.LostWrites;
+import io.kringle.replication.messages.stored.UnreadableRanges;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
+import io.kringle.ring.Message;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * Copies what can still be read of a corrupt storage into an empty one, and rebuilds the key index.
- * A replica that lacks any record or log entry afterwards keeps the rest until a snapshot replaces
- * it, in case no other member has a better copy (ADR 14).
+ * The replicas later repair the gaps in their records from each other.
+ *
+ * <p>A replica whose log is unreadable has forgotten promises. It keeps its records until a
+ * snapshot replaces them, in case no other member has a better copy (ADR 14).
  */
 public final class Salvage {
   private static final int CHUNK_BYTES = 1 << 20;
@@ -33,33 +40,70 @@ public final class Salvage {
   /** The precision with which the end of an unreadable range is found: 2^-32 of the circle. */
   private static final Id MIN_STEP = Id.fromWords(1L << Integer.SIZE, 0, 0);
 
+  /** Beyond this many gaps, the last one grows over the later ones, and all between. */
+  private static final int MAX_GAPS = 1_000;
+
   private final StorageReader source;
   private final Codec codec;
   private final Consumer<Consumer<Batch>> target;
-  private final List<Arc> unreadable = new ArrayList<>();
-  private final List<Arc> incomplete = new ArrayList<>();
+  private final List<Arc> gaps = new ArrayList<>();
+  private boolean hasAllLogs = true;
 
-  private Salvage(StorageReader source, Codec codec, Consumer<Consumer<Batch>> target) {
+  /**
+   * Creates an instance for one copy.
+   *
+   * @param source throws {@link UncheckedIOException} from each read that meets damage
+   * @param target commits a batch that its argument fills, and waits for that
+   */
+  public Salvage(StorageReader source, Codec codec, Consumer<Consumer<Batch>> target) {
     this.source = source;
     this.codec = codec;
     this.target = target;
   }
 
   /**
-   * Makes the copy, and returns the ranges of the replicas that are incomplete.
+   * Makes the copy, and returns whether it has all logs. Otherwise it must count as damaged.
    *
-   * @param source throws {@link UncheckedIOException} from each read that meets damage
-   * @param target commits a batch that its argument fills, and waits for that
+   * @param sequenceLag returns how far the target's sequence number is behind that of the source.
+   *     Other nodes would take a lower number than before for lost writes
    */
-  public static List<Arc> copy(
-      StorageReader source, List<Meta> metas, Codec codec, Consumer<Consumer<Batch>> target) {
-    Salvage salvage = new Salvage(source, codec, target);
+  public boolean copy(List<Meta> metas, LongSupplier sequenceLag) {
     Optional<Id> next = Optional.of(Id.ZERO);
     while (next.isPresent()) {
-      next = salvage.copyRecords(next.get()).flatMap(salvage::skipDamage);
+      next = copyRecords(next.get()).flatMap(this::skipDamage);
     }
-    metas.forEach(salvage::copyArc);
-    return List.copyOf(salvage.incomplete);
+    LostWrites lost = new LostWrites(0, List.of());
+    List<Arc> ranges = new ArrayList<>();
+    for (Meta stored : metas) {
+      Message meta = codec.decode(stored.meta().array());
+      if (meta instanceof UnreadableRanges earlier) {
+        gaps.addAll(earlier.arcs());
+      } else if (meta instanceof LostWrites earlier) {
+        lost = earlier;
+      } else if (meta instanceof ArcMeta replica) {
+        ranges.add(replica.configuration().arc());
+        if (!copyArc(stored, replica.base() + 1)) {
+          keepRecords(stored.arc(), replica);
+        }
+      } else if (meta instanceof SetAsideReplica) {
+        copyArc(stored, 0);
+      } else {
+        putMeta(stored.arc(), meta);
+      }
+    }
+    List<Arc> ofReplicas =
+        gaps.stream()
+            .flatMap(gap -> ranges.stream().flatMap(range -> gap.within(range).stream()))
+            .toList();
+    putMeta(UnreadableRanges.META_KEY, UnreadableRanges.of(ofReplicas));
+    putMeta(
+        LostWrites.META_KEY,
+        new LostWrites(lost.offset() + sequenceLag.getAsLong(), lost.borders()));
+    return hasAllLogs;
+  }
+
+  private void putMeta(long key, Message meta) {
+    target.accept(batch -> batch.putMeta(key, Bytes.of(codec.encode(meta))));
   }
 
   /**
@@ -102,7 +146,8 @@ public final class Salvage {
       } else if (!step.equals(MIN_STEP)) {
         step = MIN_STEP;
       } else {
-        unreadable.add(new Arc(start, isPastEnd ? Id.ZERO : next));
+        Id from = gaps.size() < MAX_GAPS ? start : gaps.remove(gaps.size() - 1).from();
+        gaps.add(new Arc(from, isPastEnd ? Id.ZERO : next));
         return isPastEnd ? Optional.empty() : Optional.of(next);
       }
     }
@@ -112,23 +157,21 @@ public final class Salvage {
     return read(() -> source.scan(new Arc(from, Id.ZERO), after, bytes));
   }
 
-  private void copyArc(Meta stored) {
+  /** Copies metadata with its log, unless that is unreadable; returns whether it did. */
+  private boolean copyArc(Meta stored, long first) {
     long arc = stored.arc();
-    boolean isLogReadable = visitLog(arc, 0, entries -> {});
-    if (codec.decode(stored.meta().array()) instanceof ArcMeta meta
-        && !(isLogReadable
-            && unreadable.stream().noneMatch(meta.configuration().arc()::overlaps))) {
-      keepRecords(arc, meta);
-    } else if (isLogReadable) {
-      copyLog(arc, 0, (entry, batch) -> batch.putLog(arc, entry.index(), entry.entry()));
+    boolean isReadable = visitLog(arc, first, entries -> {});
+    if (isReadable) {
+      copyLog(arc, first, (entry, batch) -> batch.putLog(arc, entry.index(), entry.entry()));
       target.accept(batch -> batch.putMeta(arc, stored.meta()));
     }
+    return isReadable;
   }
 
   /** Writes the unapplied rows, because a recovery treats the whole log as committed. */
   private void keepRecords(long arc, ArcMeta meta) {
     Arc range = meta.configuration().arc();
-    long[] index = {meta.installing() ? (meta.base() == 0 ? meta.copied() : 0) : meta.applied()};
+    long[] index = {meta.installing() ? 0 : meta.applied()};
     copyLog(
         arc,
         meta.applied() + 1,
@@ -138,11 +181,11 @@ public final class Salvage {
             EntryWriter.write(rows, entry.index(), range, codec, batch);
           }
         });
-    ArcMeta kept =
+    putMeta(
+        arc,
         ArcMeta.keepingRecords(
-            meta.configuration(), meta.term(), index[0], meta.marks(), meta.time());
-    target.accept(batch -> batch.putMeta(arc, Bytes.of(codec.encode(kept))));
-    incomplete.add(range);
+            meta.configuration(), meta.term(), index[0], meta.marks(), meta.time()));
+    hasAllLogs = false;
   }
 
   private void copyLog(long arc, long first, BiConsumer<LogEntry, Batch> writer) {

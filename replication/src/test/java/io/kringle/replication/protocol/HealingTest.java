@@ -6,12 +6,14 @@ import io.kringle.RecoveryConsent;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.messages.stored.UnreadableRanges;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -253,6 +255,36 @@ final class HealingTest {
 
     assertThat(Outcomes.valueOf(node.get("key 7")).value()).isEmpty();
     assertThat(Outcomes.valueOf(node.get(other)).value()).isPresent();
+  }
+
+  @Test
+  void replicasFillTheGapsOfCorruptTablesFromEachOther() {
+    grow(3);
+
+    for (Cluster.Node node : cluster.live()) {
+      // Each node lacks a third of the keys, and so has several gaps in each arc.
+      List<String> keys =
+          IntStream.range(0, 50)
+              .filter(i -> i % 3 == node.number)
+              .mapToObj(i -> "key " + i)
+              .toList();
+      keys.forEach(node.disk::forget);
+      List<Arc> gaps = keys.stream().map(Id::ofKey).map(id -> new Arc(id, id.next())).toList();
+      ArcStorage storage = node.replication.node.storage;
+      ArcStorage.Batch batch = storage.batch();
+      batch.putMeta(
+          UnreadableRanges.META_KEY, Bytes.of(Cluster.codec().encode(UnreadableRanges.of(gaps))));
+      storage.commit(batch, result -> {});
+    }
+    cluster.run(Duration.ofMillis(10));
+    cluster.live().forEach(Cluster.Node::kill);
+    cluster.restartAll();
+    cluster.run(Duration.ofSeconds(10));
+
+    assertMended();
+    assertThat(cluster.live())
+        .allMatch(node -> node.replication.node.unreadable.anyIn(Arc.CIRCLE).isEmpty());
+    assertThat(cluster.leaders()).allMatch(leader -> leader.replica.recoveries() == 0);
   }
 
   private static boolean recovers(Cluster.Node node, long arc, RecoveryConsent consent) {

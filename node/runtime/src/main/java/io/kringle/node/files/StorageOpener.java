@@ -29,8 +29,8 @@ import org.slf4j.Logger;
  * <ul>
  *   <li>It backs up the damaged files, and continues with what was written before the damage. Its
  *       storage reports {@link Integrity#DAMAGED}, and its replica groups repair it.
- *   <li>If the storage has no such state, the node backs up all of it, and continues in the same
- *       way with a copy of what is readable.
+ *   <li>If the storage has no such state, the node backs up all of it, and continues with a copy of
+ *       what is readable.
  *   <li>If not even the metadata is readable, it backs up everything, and starts as a new member.
  *   <li>If it is the only voter of an arc, it does none of this unless {@code
  *       kringle.store.accept-damage} is set. No other node could repair it, so its storage then

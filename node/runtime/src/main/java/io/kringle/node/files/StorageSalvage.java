@@ -6,7 +6,6 @@ import io.kringle.common.io.Logs;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Integrity;
 import io.kringle.replication.protocol.Salvage;
-import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.storage.StorageOptions;
 import io.kringle.storage.StorageProvider;
@@ -46,7 +45,7 @@ final class StorageSalvage {
   /**
    * Returns whether there was anything to copy. After an exception, the records are unchanged.
    *
-   * @param verdict the integrity that the copy reports
+   * @param verdict the integrity that the copy reports if it lacks log entries
    */
   boolean replace(DataDirectory directory, Integrity verdict, String damage) throws IOException {
     Optional<StorageProvider.Remains> found = engine.openRemains(directory.records());
@@ -63,18 +62,20 @@ final class StorageSalvage {
 
   private void copy(StorageProvider.Remains remains, Path place, Integrity verdict)
       throws IOException {
-    ArcStorage target = engine.openBeforeDamage(place, options, verdict);
+    ArcStorage target = engine.open(Optional.of(place), options);
+    boolean hasAllLogs;
     try {
-      List<Arc> incomplete =
-          Salvage.copy(remains, remains.metas(), codec, changes -> commit(target, changes));
-      LOG.warn(
-          "the copy is made; it lacks data of {} arcs (key ranges): {}",
-          incomplete.size(),
-          incomplete);
+      hasAllLogs =
+          new Salvage(remains, codec, changes -> commit(target, changes))
+              .copy(remains.metas(), () -> remains.sequence() - target.sequence());
     } catch (UncheckedIOException unwritable) {
       throw unwritable.getCause();
     } finally {
       target.close();
+    }
+    Integrity integrity = hasAllLogs ? remains.integrity() : verdict;
+    if (integrity != Integrity.INTACT) {
+      engine.openBeforeDamage(place, options, integrity).close();
     }
   }
 

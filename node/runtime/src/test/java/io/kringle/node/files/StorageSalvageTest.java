@@ -12,7 +12,8 @@ import io.kringle.replication.Integrity;
 import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
-import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.LostWrites;
+import io.kringle.replication.messages.stored.UnreadableRanges;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +49,7 @@ final class StorageSalvageTest {
   private DataDirectory directory;
   private Path table;
   private byte[] corrupt;
+  private long sequence;
 
   @BeforeEach
   void meetCorruption() throws IOException {
@@ -54,17 +57,10 @@ final class StorageSalvageTest {
     fill(open());
     // The second start writes the tables.
     open().close();
-    try (Stream<Path> files = Files.list(directory.records())) {
-      table =
-          files
-              .filter(file -> file.toString().endsWith(".sst"))
-              .max(Comparator.comparing(file -> file.toFile().length()))
-              .orElseThrow();
-    }
-    corrupt = Files.readAllBytes(table);
-    corrupt[corrupt.length / 4] ^= 1;
-    Files.write(table, corrupt);
+    table = tables().get(0);
+    corrupt = flipABit(table);
     ArcStorage storage = open();
+    sequence = storage.sequence();
     assertThatThrownBy(() -> count(storage, Arc.CIRCLE)).isInstanceOf(UncheckedIOException.class);
     storage.close();
   }
@@ -74,23 +70,47 @@ final class StorageSalvageTest {
     directory.close();
   }
 
+  /** Returns the table of the records, then that of the logs. */
+  private List<Path> tables() throws IOException {
+    try (Stream<Path> files = Files.list(directory.records())) {
+      return files
+          .filter(file -> file.toString().endsWith(".sst"))
+          .sorted(Comparator.comparing(file -> -file.toFile().length()))
+          .toList();
+    }
+  }
+
+  private static byte[] flipABit(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[bytes.length / 4] ^= 1;
+    Files.write(file, bytes);
+    return bytes;
+  }
+
+  private Bytes randomBytes() {
+    byte[] bytes = new byte[200];
+    random.nextBytes(bytes);
+    return Bytes.of(bytes);
+  }
+
   private void fill(ArcStorage storage) {
     ArcStorage.Batch batch = storage.batch();
     for (int i = 0; i < RECORDS; i++) {
-      byte[] value = new byte[200];
-      random.nextBytes(value);
-      batch.putRecord(Id.ofKey("key " + i), "key " + i, Bytes.of(value));
+      batch.putRecord(Id.ofKey("key " + i), "key " + i, randomBytes());
     }
-    List<Arc> arcs = List.of(DAMAGED, WHOLE);
-    for (int arc = 0; arc < arcs.size(); arc++) {
-      Peer other = new Peer(Id.ZERO, new Endpoint("10.0.0.1", 7400), 1);
-      ArcMeta meta =
-          ArcMeta.startingAt(Configuration.first(arcs.get(arc), other), 3, 7, ArcMarks.NONE, 0);
-      batch.putMeta(arc, Bytes.of(codec.encode(meta)));
-      batch.putLog(arc, 8, Bytes.of(codec.encode(new Entry.Noop(3))));
-    }
+    fillReplica(1, DAMAGED, batch);
+    fillReplica(2, WHOLE, batch);
     storage.commit(batch, result -> {});
     storage.close();
+  }
+
+  private void fillReplica(long arc, Arc range, ArcStorage.Batch batch) {
+    Peer other = new Peer(Id.ZERO, new Endpoint("10.0.0.1", 7400), 1);
+    ArcMeta meta = ArcMeta.startingAt(Configuration.first(range, other), 3, 7, ArcMarks.NONE, 0);
+    batch.putMeta(arc, Bytes.of(codec.encode(meta)));
+    for (int index = 8; index < 200; index++) {
+      batch.putLog(arc, index, randomBytes());
+    }
   }
 
   private ArcStorage open() {
@@ -103,15 +123,17 @@ final class StorageSalvageTest {
     return storage.scanAll(arc, Optional.empty(), 1 << 20).count();
   }
 
-  private ArcMeta meta(ArcStorage storage, int arc) {
-    return (ArcMeta) codec.decode(storage.metas().get(arc).meta().array());
+  private <T> T meta(ArcStorage storage, long key, Class<T> type) {
+    ArcStorage.Meta stored =
+        storage.metas().stream().filter(each -> each.arc() == key).findFirst().orElseThrow();
+    return type.cast(codec.decode(stored.meta().array()));
   }
 
   @Test
   void nextStartKeepsAllButTheCorruptBlock() {
     ArcStorage storage = open();
     try {
-      assertThat(storage.integrity()).isEqualTo(Integrity.DAMAGED);
+
       assertThat(count(storage, Arc.CIRCLE)).isBetween(RECORDS - 25L, RECORDS - 1L);
       long[] keys = {0};
       storage.keys("key", "", key -> ++keys[0] > 0);
@@ -124,14 +146,36 @@ final class StorageSalvageTest {
   }
 
   @Test
-  void onlyTheReplicaThatLacksRecordsAwaitsASnapshot() {
+  void copyKeepsItsPromisesAndNamesTheGap() {
     ArcStorage storage = open();
     try {
-      assertThat(meta(storage, 0).installing()).isTrue();
-      assertThat(meta(storage, 0).copied()).isEqualTo(8);
-      assertThat(storage.log(0, 1, 9, 1)).isEmpty();
-      assertThat(meta(storage, 1).installing()).isFalse();
+      assertThat(storage.integrity()).isEqualTo(Integrity.INTACT);
       assertThat(storage.log(1, 1, 9, 1)).hasSize(1);
+      assertThat(meta(storage, 1, ArcMeta.class).installing()).isFalse();
+      long offset = meta(storage, LostWrites.META_KEY, LostWrites.class).offset();
+      assertThat(offset + storage.sequence()).isBetween(sequence, sequence + 1);
+      List<Arc> gaps = meta(storage, UnreadableRanges.META_KEY, UnreadableRanges.class).arcs();
+      assertThat(gaps).singleElement().matches(DAMAGED::covers);
+      assertThat(IntStream.range(0, RECORDS).mapToObj(i -> "key " + i))
+          .filteredOn(key -> storage.record(Id.ofKey(key), key).isEmpty())
+          .isNotEmpty()
+          .allMatch(key -> gaps.get(0).contains(Id.ofKey(key)));
+    } finally {
+      storage.close();
+    }
+  }
+
+  @Test
+  void replicaWithUnreadableLogKeepsItsRecordsAndAwaitsASnapshot() throws IOException {
+    flipABit(tables().get(1));
+
+    ArcStorage storage = open();
+    try {
+      assertThat(storage.integrity()).isEqualTo(Integrity.DAMAGED);
+      assertThat(meta(storage, 1, ArcMeta.class))
+          .matches(meta -> meta.installing() && meta.copied() == 7);
+      assertThat(count(storage, DAMAGED)).isPositive();
+      assertThat(meta(storage, 2, ArcMeta.class).installing()).isFalse();
     } finally {
       storage.close();
     }
@@ -146,7 +190,7 @@ final class StorageSalvageTest {
     directory = DataDirectory.open(data, Optional.empty(), random);
 
     ArcStorage storage = open();
-    assertThat(storage.metas()).hasSize(2);
+    assertThat(count(storage, WHOLE)).isPositive();
     storage.close();
   }
 }

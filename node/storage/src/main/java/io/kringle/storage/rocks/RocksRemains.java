@@ -2,6 +2,7 @@ package io.kringle.storage.rocks;
 
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage.Meta;
+import io.kringle.replication.Integrity;
 import io.kringle.storage.StorageProvider;
 import io.kringle.storage.table.Keys;
 import io.kringle.storage.table.Row;
@@ -20,16 +21,19 @@ import org.rocksdb.RocksDBException;
 /** Reads a damaged database without changing it. Corrupt records of its logs are skipped. */
 final class RocksRemains extends TableReader implements StorageProvider.Remains {
   private final RocksTables tables;
+  private final Integrity integrity;
   private final List<Meta> metas = new ArrayList<>();
 
-  private RocksRemains(RocksTables tables) {
+  private RocksRemains(RocksTables tables, Integrity integrity) {
     this.tables = tables;
+    this.integrity = integrity;
   }
 
   /** Returns empty unless all metadata can be read. */
   static Optional<RocksRemains> open(Path directory) {
     try {
-      RocksRemains remains = new RocksRemains(RocksTables.openRemains(directory));
+      Integrity integrity = integrityOf(directory);
+      RocksRemains remains = new RocksRemains(RocksTables.openRemains(directory), integrity);
       try {
         remains.visit(Table.META, Keys.metas(), row -> remains.metas.add(row.meta()));
         return Optional.of(remains);
@@ -40,6 +44,23 @@ final class RocksRemains extends TableReader implements StorageProvider.Remains 
     } catch (IOException unreadable) {
       return Optional.empty();
     }
+  }
+
+  private static Integrity integrityOf(Path directory) throws IOException {
+    Integrity marked = IntegrityMarker.read(directory, PageCache.identity(directory)).integrity();
+    boolean isTorn =
+        LogScan.scanLast(directory).filter(flaw -> flaw.kind() == LogScan.Kind.TORN).isPresent();
+    return marked == Integrity.INTACT && isTorn ? Integrity.TRUNCATED : marked;
+  }
+
+  @Override
+  public long sequence() {
+    return tables.sequence();
+  }
+
+  @Override
+  public Integrity integrity() {
+    return integrity;
   }
 
   @Override

@@ -98,6 +98,11 @@ public final class Repair {
     }
   }
 
+  /** Starts repairing the next gap that a corrupt table has left, if there is one. */
+  public void beginUnreadable() {
+    node.unreadable.anyIn(replica.range()).ifPresent(this::begin);
+  }
+
   private void onMismatch(RepairMessage.DigestMismatch differs) {
     Arc part = new Arc(differs.from(), differs.to());
     if (differs.term() == replica.term() && !replica.isLeader() && replica.range().covers(part)) {
@@ -122,6 +127,7 @@ public final class Repair {
         .scanAll(replica.range(), Optional.empty(), CHUNK_BYTES)
         .filter(row -> !RecordChecksum.isIntact(row.record()))
         .forEach(row -> node.keyIndex.removeRecord(batch, row.id(), row.key()));
+    node.unreadable.clear(replica.range(), batch);
     end();
     replica.write(batch);
   }
@@ -132,7 +138,7 @@ public final class Repair {
         replica.configuration().members().stream().filter(each -> !node.isGone(each)).toList();
     damaged.ifPresent(
         part -> {
-          Peer next = others.get(nextSource++ % others.size());
+          Peer next = others.isEmpty() ? node.self() : others.get(nextSource++ % others.size());
           if (!node.isSelf(next)) {
             node.send(
                 next,
@@ -171,6 +177,7 @@ public final class Repair {
       node.world.report(replica.event("replica-half-discarded").with("from", half.arc().from()));
       consistency.lost();
       applier.resumeWithout(half);
+      beginUnreadable();
       election.checkLeader();
     }
   }
@@ -182,6 +189,7 @@ public final class Repair {
     boolean canHelp =
         !replica.isInstalling()
             && Stream.concat(damaged.stream(), next.stream()).noneMatch(wanted::overlaps)
+            && node.unreadable.anyIn(wanted).isEmpty()
             && replica.applied() >= request.applied()
             && replica.range().covers(wanted);
     if (!canHelp || !replica.configuration().includes(from)) {
@@ -234,6 +242,9 @@ public final class Repair {
     ArcStorage.Batch batch = node.storage.batch();
     removeOwn(part, reply, batch);
     node.keyIndex.putRecords(batch, reply.records());
+    if (reply.isLast()) {
+      node.unreadable.clear(part, batch);
+    }
     node.dataReplaced(replica.range());
     replica.copiedAt(reply.applied());
     replica.write(batch);
@@ -249,6 +260,7 @@ public final class Repair {
       end();
       node.world.report(replica.event("replica-repaired"));
       consistency.lost();
+      beginUnreadable();
       applier.applyCommitted();
       election.checkLeader();
     } else {

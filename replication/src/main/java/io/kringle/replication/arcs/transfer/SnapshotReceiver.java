@@ -134,6 +134,8 @@ public record SnapshotReceiver(
       replica.installedTo(chunk.records().get(chunk.records().size() - 1).key());
     }
     replica.write(batch);
+    // A corrupt table may have taken records of the chunks before a restart.
+    repair.beginUnreadable();
   }
 
   /** Replies that everything up to an index is present, or with the current position. */

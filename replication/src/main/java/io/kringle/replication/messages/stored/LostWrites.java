@@ -12,6 +12,9 @@ import java.util.List;
  * @param borders ordered by id; empty if all ids are intact
  */
 public record LostWrites(long offset, List<Border> borders) implements Message {
+  /** The metadata key of this table; no arc has this number. */
+  public static final long META_KEY = -1;
+
   public LostWrites {
     borders = List.copyOf(borders);
   }
