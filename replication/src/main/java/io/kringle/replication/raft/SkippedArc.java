@@ -106,7 +106,7 @@ public record SkippedArc(long arc, ArcMeta meta) {
         meta.configuration(),
         meta.term(),
         sources.stream().mapToLong(Replica::recordsIndex).max().orElse(0),
-        sources.stream().map(Replica::marks).reduce(ArcMarks.NONE, ArcMarks::mergedWith),
+        sources.stream().map(Replica::marks).reduce(meta.marks(), ArcMarks::mergedWith),
         sources.stream().mapToLong(source -> source.clock.now()).min().orElse(0));
   }
 
