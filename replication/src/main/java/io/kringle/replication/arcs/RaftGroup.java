@@ -346,14 +346,24 @@ public final class RaftGroup implements RoleTransitions {
 
   // Removal.
 
-  /** Steps down and applies the whole log, which an operator has declared committed. */
-  void applyAll() {
+  /**
+   * Steps down and applies the log, which an operator has declared committed, and returns whether
+   * that has left this replica in place. An uncommitted merge is dropped, because the other arc may
+   * have been recovered already. No data follows it.
+   */
+  boolean applyAll() {
     follow(replica.term(), Optional.empty());
     if (!replica.hasAllRecords()) {
       repair.abandon();
       applier.applyCommitted();
     }
-    applier.commitTo(replica.log.last());
+    long last = replica.commit();
+    while (last < replica.log.last()
+        && !(replica.log.entry(last + 1) instanceof Entry.CommitMerge)) {
+      last++;
+    }
+    applier.commitTo(last);
+    return replica.isAlive() && replica.applied() >= last;
   }
 
   /** Stops taking part, but leaves the records for another replica of the arc. */

@@ -150,8 +150,7 @@ public final class Recoveries {
         found.lastIndex(),
         found.lastTerm(),
         replica.configuration());
-    group.applyAll();
-    if (!replica.isAlive() || replica.applied() < replica.log.last()) {
+    if (!group.applyAll()) {
       done.accept(
           Result.failed(
               Failure.Kind.UNAVAILABLE,

@@ -1,5 +1,6 @@
 package io.kringle.replication.arcs;
 
+import io.kringle.replication.Integrity;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.messages.RecoveryMessage.ReplicaInfo;
@@ -8,6 +9,7 @@ import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
         group.replica.log.lastTerm(),
         group.replica.hasAllRecords() && group.replica.log.last() >= group.replica.copied(),
         group.replica.recordsIndex(),
+        group.replica.integrity(),
         group.replica.isBroken());
   }
 
@@ -76,8 +79,7 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
   private String state(Peer member) {
     Optional<ReplicaInfo> held = held(member);
     if (held.isPresent()) {
-      return (group.availability.isBarred(member) ? UnavailableArc.BARRED + "; " : "")
-          + describe(held.get());
+      return (isIntact(held.get()) ? "" : UnavailableArc.BARRED + "; ") + describe(held.get());
     }
     if (answer(member).isPresent()) {
       return "is alive, but has no replica of this arc";
@@ -167,21 +169,29 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
     Map<Peer, ReplicaInfo> there = new LinkedHashMap<>();
     for (Peer voter : now.voters()) {
       held(voter)
-          .filter(each -> !each.broken() && !group.availability.isBarred(voter))
+          .filter(each -> !each.broken())
           .filter(each -> RecoveryFence.isSameLineage(each.generation(), now.generation()))
           .ifPresent(each -> there.put(voter, each));
     }
     boolean canElect =
-        there.values().stream()
-            .filter(ReplicaInfo::complete)
-            .anyMatch(
-                candidate ->
-                    there.values().stream().filter(voter -> !isAhead(voter, candidate)).count()
-                        >= now.majority());
+        there.values().stream().anyMatch(each -> isElectable(each, there.values(), now));
     return canElect && RecoveryFence.hasNext(group.replica.term())
         ? Optional.of(
             "no recovery is needed, because a majority of the arc's replicas is available: "
                 + there.keySet())
         : Optional.empty();
+  }
+
+  private static boolean isElectable(
+      ReplicaInfo candidate, Collection<ReplicaInfo> voters, Configuration group) {
+    List<ReplicaInfo> votes = voters.stream().filter(voter -> !isAhead(voter, candidate)).toList();
+    return candidate.complete()
+        && candidate.integrity() != Integrity.DIVERGED
+        && votes.size() >= group.majority()
+        && votes.stream().filter(RecoverySurvey::isIntact).count() >= group.intactQuorum();
+  }
+
+  private static boolean isIntact(ReplicaInfo held) {
+    return held.integrity() == Integrity.INTACT;
   }
 }

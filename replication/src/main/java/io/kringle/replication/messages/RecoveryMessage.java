@@ -1,6 +1,7 @@
 package io.kringle.replication.messages;
 
 import io.kringle.common.Ranges;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RecoveryFence;
@@ -43,6 +44,7 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
       long lastTerm,
       boolean complete,
       long recordsIndex,
+      Integrity integrity,
       boolean broken) {
     public ReplicaInfo {
       Ranges.notNegative("a generation", generation);

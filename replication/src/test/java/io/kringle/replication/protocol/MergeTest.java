@@ -2,6 +2,7 @@ package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.RecoveryConsent;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
@@ -15,6 +16,7 @@ import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Codec;
+import io.kringle.ring.Id;
 import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -244,6 +248,60 @@ final class MergeTest {
 
     awaitOneArcEach(cluster);
     expectFilled(cluster, 40);
+  }
+
+  @Test
+  void recoveryOfBothArcsOverrulesAMergeThatTheOthersCommit() {
+    Cluster cluster = aRingThatANodeHasLeft(1);
+    Predicate<RaftGroup> isLeft =
+        group ->
+            group.replica.log.last() > group.replica.commit()
+                && group.replica.log.entry(group.replica.log.last()) instanceof Entry.CommitMerge;
+    assertThat(cluster.run(() -> cluster.leaders().stream().anyMatch(isLeft), SETTLING)).isTrue();
+    RaftGroup left = cluster.leaders().stream().filter(isLeft).findFirst().orElseThrow();
+    Cluster.Node survivor = cluster.node(left.replica.node.self());
+    RaftGroup right = survivor.replication.groups.at(left.replica.range().to()).orElseThrow();
+    List<String> keys =
+        IntStream.range(0, 40)
+            .mapToObj(i -> "key " + i)
+            .filter(
+                key ->
+                    left.replica.range().contains(Id.ofKey(key))
+                        || right.replica.range().contains(Id.ofKey(key)))
+            .toList();
+    cluster.lost = LogMessage.AppendReply.class::isInstance;
+    cluster.run(Duration.ofMillis(100));
+    List<Cluster.Node> others =
+        cluster.live().stream().filter(node -> !node.equals(survivor)).toList();
+    others.forEach(Cluster.Node::kill);
+    cluster.lost = message -> false;
+    cluster.run(Duration.ofSeconds(5));
+
+    for (RaftGroup group : List.of(right, left)) {
+      assertThat(
+              Outcomes.valueOf(survivor.recover(group.replica.arc, RecoveryConsent.LOSE_WRITES))
+                  .recovered())
+          .isTrue();
+    }
+
+    assertThat(keys)
+        .isNotEmpty()
+        .allMatch(key -> Outcomes.valueOf(survivor.get(key)).value().isPresent());
+    keys.forEach(key -> Outcomes.valueOf(survivor.put(key, "later")));
+    cluster.partition(List.of(survivor));
+    others.forEach(Cluster.Node::restart);
+    cluster.run(Duration.ofSeconds(5));
+    assertThat(cluster.leaders())
+        .anyMatch(merged -> merged.replica.range().canSplit(right.replica.range().from()));
+    cluster.heal();
+
+    assertThat(cluster.settles(SETTLING)).as(cluster::describe).isTrue();
+    assertThat(keys)
+        .allMatch(
+            key ->
+                Outcomes.valueOf(others.get(0).get(key))
+                    .value()
+                    .equals(Optional.of(Bytes.utf8("later"))));
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcHealth;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
@@ -15,6 +16,7 @@ import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.arcs.RecoverySurvey;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.stored.RecoveryFence;
+import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The way out when a majority of an arc's members is gone for good. */
@@ -218,7 +221,7 @@ class RecoveryTest {
     Peer other = new Peer(Id.ofKey("other"), new Endpoint("10.0.0.9", 9), 9);
     RecoveryMessage.ReplicaInfo newer =
         new RecoveryMessage.ReplicaInfo(
-            99, group.replica.generation() + 1, 1, 1, 1, true, 1, false);
+            99, group.replica.generation() + 1, 1, 1, 1, true, 1, Integrity.INTACT, false);
 
     Recovery found =
         new RecoverySurvey(group, List.of(new RecoverySurvey.Response(other, List.of(newer))))
@@ -227,6 +230,23 @@ class RecoveryTest {
     assertThat(found.obstacles())
         .anyMatch(
             each -> each.contains("newer list of the members") && each.contains(other.toString()));
+  }
+
+  /** A learner hears nothing of the voters, but may have the best replica. */
+  @Test
+  void votersThatReportDamageAreNoAvailableMajority() {
+    grow(3);
+    RaftGroup group = cluster.node(0).groups().get(0);
+    Replica own = group.replica;
+    RecoveryMessage.ReplicaInfo damaged =
+        new RecoveryMessage.ReplicaInfo(
+            own.arc, own.generation(), own.term(), 1, 1, true, 1, Integrity.DAMAGED, false);
+    List<RecoverySurvey.Response> answers =
+        Stream.of(1, 2)
+            .map(other -> new RecoverySurvey.Response(cluster.node(other).peer, List.of(damaged)))
+            .toList();
+
+    assertThat(new RecoverySurvey(group, answers).result().obstacles()).isEmpty();
   }
 
   @Test

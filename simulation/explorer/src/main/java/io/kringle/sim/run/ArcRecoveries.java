@@ -9,6 +9,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Simulates an administrator who forces key ranges back into service after they have lost most of
@@ -34,19 +37,27 @@ final class ArcRecoveries {
     context.after(DELAY, () -> context.every(COMMAND_INTERVAL, this::poll));
   }
 
-  /** Visits the nodes that report a blocked arc in turn; all but the best replica refuse. */
+  /** Visits the replicas of the arcs that any node reports as blocked; all but the best refuse. */
   private void poll() {
+    Set<Long> blocked =
+        context.fleet().awake().stream()
+            .flatMap(ArcRecoveries::unavailable)
+            .filter(arc -> arc.isBlocked() && arc.duration().compareTo(DELAY) >= 0)
+            .map(UnavailableArc::number)
+            .collect(Collectors.toSet());
     List<Runnable> commands = new ArrayList<>();
     for (SimulatedMachine member : context.fleet().awake()) {
-      for (UnavailableArc arc : member.stack().replication().unavailableArcs()) {
-        if (arc.isBlocked() && arc.duration().compareTo(DELAY) >= 0) {
-          commands.add(() -> recover(member, arc));
-        }
-      }
+      unavailable(member)
+          .filter(arc -> blocked.contains(arc.number()))
+          .forEach(arc -> commands.add(() -> recover(member, arc)));
     }
     if (!commands.isEmpty()) {
       commands.get(issued++ % commands.size()).run();
     }
+  }
+
+  private static Stream<UnavailableArc> unavailable(SimulatedMachine member) {
+    return member.stack().replication().unavailableArcs().stream();
   }
 
   private void recover(SimulatedMachine member, UnavailableArc arc) {
