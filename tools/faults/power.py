@@ -206,7 +206,8 @@ def run(ring, durability):
     choices = random.Random(ring.options.seed)
     disks = {node: Disk(ring, node) for node in ring.nodes}
     for node in ring.nodes:
-        node.environment = {'KRINGLE_DURABILITY': durability}
+        # The processes end before the optimizing compiler pays off.
+        node.environment = {'KRINGLE_DURABILITY': durability, 'KRINGLE_JAVA_OPTS': '-XX:TieredStopAtLevel=1'}
     ring.start()
     window = LOSS_WINDOW * ring.slowdown
     with AuditedLoad(ring) as load:
