@@ -166,6 +166,10 @@ public final class Election {
       roles.sendHeartbeat(from);
     } else {
       node.send(from, notLeading());
+      if (replica.leader().filter(leader -> Configuration.same(leader, from)).isPresent()) {
+        // A leader sends no pings. One that has lost its log cannot campaign, and so show that.
+        pingLeader();
+      }
     }
   }
 

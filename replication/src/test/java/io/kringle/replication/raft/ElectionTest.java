@@ -161,6 +161,17 @@ final class ElectionTest {
   }
 
   @Test
+  void followerChecksALeaderThatPingsIt() {
+    here.follow(1, Optional.of(A));
+
+    inbox.received(B, new ElectionMessage.Ping(ARC, 1, 1));
+    assertThat(here.world.take(ElectionMessage.Ping.class, A)).isEmpty();
+    inbox.received(A, new ElectionMessage.Ping(ARC, 1, 1));
+
+    assertThat(here.world.take(ElectionMessage.Ping.class, A)).hasSize(1);
+  }
+
+  @Test
   void skipsTermsThatARestartedVoterMayHaveForgotten() {
     election.leaderLost();
     here.save();
