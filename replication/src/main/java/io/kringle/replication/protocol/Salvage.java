@@ -1,6 +1,7 @@
 package io.kringle.replication.protocol;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.io.Logs;
 import io.kringle.replication.ArcStorage.Batch;
 import io.kringle.replication.ArcStorage.LogEntry;
 import io.kringle.replication.ArcStorage.Meta;
@@ -26,6 +27,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
 
 /**
  * Copies what can still be read of a corrupt storage into an empty one, and rebuilds the key index.
@@ -35,7 +37,9 @@ import java.util.function.Supplier;
  * snapshot replaces them, in case no other member has a better copy (ADR 14).
  */
 public final class Salvage {
+  private static final Logger LOG = Logs.get(Salvage.class);
   private static final int CHUNK_BYTES = 1 << 20;
+  private static final long RECORDS_PER_REPORT = 500_000;
 
   /** The precision with which the end of an unreadable range is found: 2^-32 of the circle. */
   private static final Id MIN_STEP = Id.fromWords(1L << Integer.SIZE, 0, 0);
@@ -48,6 +52,7 @@ public final class Salvage {
   private final Consumer<Consumer<Batch>> target;
   private final List<Arc> gaps = new ArrayList<>();
   private boolean hasAllLogs = true;
+  private long copied;
 
   /**
    * Creates an instance for one copy.
@@ -82,11 +87,9 @@ public final class Salvage {
         lost = earlier;
       } else if (meta instanceof ArcMeta replica) {
         ranges.add(replica.configuration().arc());
-        if (!copyArc(stored, replica.base() + 1)) {
-          keepRecords(stored.arc(), replica);
-        }
-      } else if (meta instanceof SetAsideReplica) {
-        copyArc(stored, 0);
+        copyReplica(stored.arc(), replica);
+      } else if (meta instanceof SetAsideReplica kept) {
+        copyPages(stored.arc(), kept);
       } else {
         putMeta(stored.arc(), meta);
       }
@@ -131,6 +134,9 @@ public final class Salvage {
     if (KeyIndex.isIndexed(codec, row.key(), row.record())) {
       batch.putKey(row.key());
     }
+    if (++copied % RECORDS_PER_REPORT == 0) {
+      LOG.info("Copied {} records so far", copied);
+    }
   }
 
   /** Returns the next id from which records can be read, by an exponential search. */
@@ -157,15 +163,46 @@ public final class Salvage {
     return read(() -> source.scan(new Arc(from, Id.ZERO), after, bytes));
   }
 
-  /** Copies metadata with its log, unless that is unreadable; returns whether it did. */
-  private boolean copyArc(Meta stored, long first) {
-    long arc = stored.arc();
-    boolean isReadable = visitLog(arc, first, entries -> {});
-    if (isReadable) {
-      copyLog(arc, first, (entry, batch) -> batch.putLog(arc, entry.index(), entry.entry()));
-      target.accept(batch -> batch.putMeta(arc, stored.meta()));
+  private void copyReplica(long arc, ArcMeta meta) {
+    long first = meta.base() + 1;
+    long[] last = {meta.base()};
+    BiConsumer<LogEntry, Batch> copier =
+        (entry, batch) -> {
+          batch.putLog(arc, entry.index(), entry.entry());
+          last[0] = entry.index();
+        };
+    if (copyLog(arc, first, copier)) {
+      putMeta(arc, meta);
+      return;
     }
-    return isReadable;
+    if (last[0] >= first) {
+      target.accept(batch -> batch.removeLog(arc, first, last[0]));
+    }
+    keepRecords(arc, meta);
+  }
+
+  /** Copies a replica that was set aside. An unreadable page becomes an empty one. */
+  private void copyPages(long number, SetAsideReplica replica) {
+    Bytes empty = Bytes.of(codec.encode(replica.header()));
+    long unreadable = 0;
+    for (long page = 1; page <= replica.pages(); page++) {
+      long index = page;
+      Optional<Bytes> content =
+          read(() -> source.log(number, index, index, 1))
+              .flatMap(entries -> entries.stream().findFirst())
+              .map(LogEntry::entry);
+      unreadable += content.isEmpty() ? 1 : 0;
+      target.accept(batch -> batch.putLog(number, index, content.orElse(empty)));
+    }
+    putMeta(number, replica);
+    if (unreadable > 0) {
+      LOG.error(
+          "{} of the {} pages of the set-aside replica of {} are unreadable: a backup of it will"
+              + " lack their records",
+          unreadable,
+          replica.pages(),
+          replica.range());
+    }
   }
 
   /** Writes the unapplied rows, because a recovery treats the whole log as committed. */
@@ -188,19 +225,13 @@ public final class Salvage {
     hasAllLogs = false;
   }
 
-  private void copyLog(long arc, long first, BiConsumer<LogEntry, Batch> writer) {
-    visitLog(
-        arc,
-        first,
-        entries -> target.accept(batch -> entries.forEach(entry -> writer.accept(entry, batch))));
-  }
-
-  /** Visits a log in chunks, and returns whether it was readable to its end. */
-  private boolean visitLog(long arc, long first, Consumer<List<LogEntry>> visitor) {
+  /** Passes a log to a writer in chunks, and returns whether it was readable to its end. */
+  private boolean copyLog(long arc, long first, BiConsumer<LogEntry, Batch> writer) {
     Optional<List<LogEntry>> chunk = log(arc, first);
     while (chunk.isPresent() && !chunk.get().isEmpty()) {
-      visitor.accept(chunk.get());
-      chunk = log(arc, chunk.get().get(chunk.get().size() - 1).index() + 1);
+      List<LogEntry> entries = chunk.get();
+      target.accept(batch -> entries.forEach(entry -> writer.accept(entry, batch)));
+      chunk = log(arc, entries.get(entries.size() - 1).index() + 1);
     }
     return chunk.isPresent();
   }
