@@ -23,13 +23,13 @@ import java.util.function.Consumer;
  * counts if it is confirmed
  *
  * <ul>
- *   <li>by a majority of the voters that it names, including one that this node already knew; or
+ *   <li>by a majority of the voters that it names, counting this node if it has a replica, and by a
+ *       member that this node already knew; or
  *   <li>by the arc's owner, found by routing. If the owner has no replica yet, or is this node, the
  *       nearest node with a replica answers instead; or
- *   <li>by a majority of the voters that it names alone, counting this node if it has a replica,
- *       provided that every known voter and every node near the arc has replied that it has no
- *       replica (it was replaced, or lost its disk) or an equally stale one. Silence is not such a
- *       reply.
+ *   <li>by such a majority alone, provided that every known voter and every node near the arc has
+ *       replied that it has no replica (it was replaced, or lost its disk) or an equally stale one.
+ *       Silence is not such a reply.
  * </ul>
  *
  * Each request is routed to the node's id. So only nodes of the ring reply, and no address is
@@ -175,24 +175,27 @@ final class ConfigurationLookup {
   }
 
   private boolean isBacked(ConfigurationReport report, List<Peer> voters) {
-    int majority = voters.size() / 2 + 1;
-    List<Peer> backers = voters.stream().filter(voter -> backs(voter, report)).distinct().toList();
-    if (backers.stream().anyMatch(checks::knows)) {
-      return backers.size() >= majority;
-    }
+    long others = voters.stream().filter(voter -> backs(voter, report)).distinct().count();
     boolean own = checks.isKeptHere() && voters.stream().anyMatch(node::isSelf);
-    return !backers.isEmpty() && backers.size() + (own ? 1 : 0) >= majority && knowOthersNoBetter();
+    return others > 0
+        && others + (own ? 1 : 0) > voters.size() / 2
+        && (isBackedByKnownMember(report) || knowOthersNoBetter());
   }
 
-  /** Whether a voter reports this generation or a later one, or follows the reporter. */
-  private boolean backs(Peer voter, ConfigurationReport report) {
+  /** A learner counts too: the last voter that this node knows may have become one. */
+  private boolean isBackedByKnownMember(ConfigurationReport report) {
+    return report.members().stream().anyMatch(each -> checks.knows(each) && backs(each, report));
+  }
+
+  /** Whether a member reports this generation or a later one, or follows the reporter. */
+  private boolean backs(Peer member, ConfigurationReport report) {
     Optional<ConfigurationReport> own =
-        Optional.ofNullable(reports.get(voter.id()))
-            .filter(each -> Configuration.same(each.by(), voter));
+        Optional.ofNullable(reports.get(member.id()))
+            .filter(each -> Configuration.same(each.by(), member));
     if (own.isPresent()) {
       return own.get().generation() >= report.generation();
     }
-    return Optional.ofNullable(leaders.get(voter.id()))
+    return Optional.ofNullable(leaders.get(member.id()))
         .filter(leader -> Configuration.same(leader, report.by()))
         .isPresent();
   }

@@ -150,6 +150,10 @@ class ConfigurationLookupTest {
   private Optional<ConfigurationReport> lookUp(ConfigurationLookup.Checks terms) {
     // Nodes that stand nearer to the arc than the one that was added.
     fixture.ring.see(List.of(SELF, REMOVED, peer(2), peer(3), peer(15), ADDED), List.of());
+    return lookUpAsRingIs(terms);
+  }
+
+  private Optional<ConfigurationReport> lookUpAsRingIs(ConfigurationLookup.Checks terms) {
     List<Optional<ConfigurationReport>> found = new ArrayList<>();
     new ConfigurationLookup(node, terms, found::add).begin(List.of(GONE, REMOVED, ADDED));
     fixture.world.run(Duration.ofSeconds(3));
@@ -203,6 +207,21 @@ class ConfigurationLookupTest {
   @Test
   void trustsMemberThatHasLeaderOverUnknownVoter() {
     assertThat(lookUpLaterVoter(true)).isEmpty();
+  }
+
+  @Test
+  void trustsUnknownVoterThatAKnownLearnerBacks() {
+    Configuration now =
+        new Configuration(
+            Id.ZERO, Id.ZERO, 9, List.of(SELF, GONE, ADDED), List.of(REMOVED), Optional.empty());
+    answers.put(ADDED.id(), vouched(ADDED, 7, now, now));
+    answers.put(REMOVED.id(), vouched(REMOVED, 7, now, now));
+    MemberMessage.Removed word = new MemberMessage.Removed(ARC, 9, 7, List.of(), Optional.empty());
+    // The known member is not among the nodes that may answer for the owner.
+    fixture.ring.see(List.of(SELF, peer(2), peer(3), peer(14), peer(15), ADDED), List.of());
+
+    assertThat(lookUpAsRingIs(new MessageChecks(late(), ADDED, word, true)))
+        .hasValueSatisfying(report -> assertThat(report.names(ADDED)).isTrue());
   }
 
   /** Other nodes have the arc by another number, and one says so to this node. */
