@@ -79,6 +79,7 @@ jobs:
           - seeds-data
           - seeds-messages
           - seeds-work
+          - seeds-all
           - seeds-lifecycle
     steps:
       - uses: actions/checkout@v5
