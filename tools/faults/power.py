@@ -29,7 +29,7 @@ RESPONSE_DELAY = 0.5
 # The longest pause before the next node returns, which lets the others elect a leader without it. Seconds.
 RETURN_DELAY = 8
 # The pause between operations that cost much space or time to audit. Seconds.
-SLOW_PACE = 0.25
+SLOW_PACE = 0.5
 # A token is older than the loss window when it is revoked, so that its creation cannot be lost with its revocation.
 LIVE_TOKENS = 12
 # A node blocks an address that sends ten invalid tokens.
@@ -208,6 +208,7 @@ def run(ring, durability):
     for node in ring.nodes:
         # The processes end before the optimizing compiler pays off.
         node.environment = {'KRINGLE_DURABILITY': durability, 'KRINGLE_JAVA_OPTS': '-XX:TieredStopAtLevel=1'}
+        node.reuses_connections = True
     ring.start()
     window = LOSS_WINDOW * ring.slowdown
     with AuditedLoad(ring) as load:

@@ -33,6 +33,9 @@ class Server(Node):
         self.prefix = []
         self.environment = {}
         self.process = None
+        # A TLS handshake costs more than a request. But a request may fail on a connection that the node has closed.
+        self.reuses_connections = False
+        self.idle = []
 
     def launch(self, output=None):
         """Starts the process, which writes to its log unless it is given another file descriptor."""
@@ -49,6 +52,19 @@ class Server(Node):
                 os.killpg(self.process.pid, signal.SIGKILL)
             self.process.wait()
             self.process = None
+            self.idle = []
+
+    def acquire(self):
+        try:
+            return self.idle.pop()
+        except IndexError:
+            return self.connect()
+
+    def release(self, connection, is_reusable):
+        if is_reusable and self.reuses_connections:
+            self.idle.append(connection)
+        else:
+            connection.close()
 
     def connect(self):
         trust = ssl.create_default_context(cafile=self.ring.directory / 'ring.crt')

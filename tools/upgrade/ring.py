@@ -87,9 +87,16 @@ class Node:
     def connect(self):
         return http.client.HTTPConnection('127.0.0.1', self.http_port, timeout=30)
 
+    def acquire(self):
+        return self.connect()
+
+    def release(self, connection, is_reusable):
+        connection.close()
+
     @contextlib.contextmanager
     def open(self, method, path, token, body=None, headers=None):
-        connection = self.connect()
+        connection = self.acquire()
+        is_reusable = False
         try:
             authorization = {'Authorization': f'Bearer {token}'} if token else {}
             connection.request(method, path, body, {**authorization, **(headers or {})})
@@ -97,10 +104,11 @@ class Node:
                 if response.status in (429, 503, 504):
                     raise Unavailable(f'{method} {path}: {response.status} {response.read().decode()}')
                 yield response
+                is_reusable = response.isclosed()
         except (OSError, http.client.HTTPException) as problem:
             raise Unavailable(f'{method} {path}: {problem!r}') from problem
         finally:
-            connection.close()
+            self.release(connection, is_reusable)
 
 
 class Ring:
