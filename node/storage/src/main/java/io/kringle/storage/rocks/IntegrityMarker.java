@@ -67,6 +67,11 @@ final class IntegrityMarker {
     store();
   }
 
+  /** Records that the end of the log is missing, unless a loss is recorded already. */
+  synchronized void recordTruncation() throws IOException {
+    record(integrity == Integrity.INTACT ? Integrity.TRUNCATED : integrity);
+  }
+
   /** Records that writes will be confirmed before they are synced. */
   synchronized void beginUnsyncedWrites() throws IOException {
     cache = presentCache.orElse(UNKNOWN_CACHE);

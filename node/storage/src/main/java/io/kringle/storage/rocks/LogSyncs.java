@@ -31,6 +31,7 @@ final class LogSyncs implements AutoCloseable {
   private final RocksTables tables;
   private final RocksFault fault;
   private final IntegrityMarker marker;
+  private final SyncedSequence note;
   private final GroupSync groups;
   private final AtomicLong count = new AtomicLong();
 
@@ -44,26 +45,30 @@ final class LogSyncs implements AutoCloseable {
 
   private volatile LongConsumer listener = nanos -> {};
   private volatile long syncedSequence;
+  private volatile long notedSequence;
 
   LogSyncs(
       Durability durability,
       RocksTables tables,
       RocksFault fault,
       IntegrityMarker marker,
+      SyncedSequence note,
       Executor step) {
     this.durability = durability;
     this.tables = tables;
     this.fault = fault;
     this.marker = marker;
+    this.note = note;
     this.groups = new GroupSync(thread, step, this::measuredSync);
     this.syncedSequence = tables.sequence();
+    this.notedSequence = syncedSequence;
   }
 
   void start() {
-    if (durability == Durability.OS) {
+    if (durability != Durability.MEMORY) {
       var unusedUntilClosed =
           background.scheduleWithFixedDelay(
-              this::syncInBackground, BACKGROUND_MILLIS, BACKGROUND_MILLIS, TimeUnit.MILLISECONDS);
+              this::runInBackground, BACKGROUND_MILLIS, BACKGROUND_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -86,6 +91,20 @@ final class LogSyncs implements AutoCloseable {
 
   Optional<Duration> ifSlow(long nowNanos) {
     return latency.ifSlow(nowNanos);
+  }
+
+  private void runInBackground() {
+    if (durability == Durability.OS) {
+      syncInBackground();
+    }
+    noteSynced();
+  }
+
+  private void noteSynced() {
+    long synced = syncedSequence;
+    if (synced != notedSequence && note.write(synced)) {
+      notedSequence = synced;
+    }
   }
 
   private void syncInBackground() {
@@ -133,6 +152,7 @@ final class LogSyncs implements AutoCloseable {
     finish(thread);
     if (durability != Durability.MEMORY && sync().isOk()) {
       fault.unlessFaulty(marker::endUnsyncedWrites);
+      noteSynced();
     }
   }
 

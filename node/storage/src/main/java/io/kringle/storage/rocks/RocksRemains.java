@@ -32,8 +32,11 @@ final class RocksRemains extends TableReader implements StorageProvider.Remains 
   /** Returns empty unless all metadata can be read. */
   static Optional<RocksRemains> open(Path directory) {
     try {
-      Integrity integrity = integrityOf(directory);
-      RocksRemains remains = new RocksRemains(RocksTables.openRemains(directory), integrity);
+      Integrity marked = integrityOf(directory);
+      long synced = new SyncedSequence(directory).read();
+      RocksTables tables = RocksTables.openRemains(directory);
+      boolean isCutShort = marked == Integrity.INTACT && synced > tables.sequence();
+      RocksRemains remains = new RocksRemains(tables, isCutShort ? Integrity.TRUNCATED : marked);
       try {
         remains.visit(Table.META, Keys.metas(), row -> remains.metas.add(row.meta()));
         return Optional.of(remains);

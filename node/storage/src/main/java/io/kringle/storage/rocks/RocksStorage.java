@@ -119,7 +119,9 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
             step);
     this.reads = new RocksReads(tables, rows, step, fault::unreadable);
     this.durableSequence = tables.sequence();
-    this.syncs = new LogSyncs(options.durability(), tables, fault, marker, step);
+    this.syncs =
+        new LogSyncs(
+            options.durability(), tables, fault, marker, new SyncedSequence(directory), step);
   }
 
   /**
@@ -153,8 +155,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
           "storage directory " + directory + " is damaged: " + flaw.describe());
     }
     if (flaw.kind() == LogScan.Kind.TORN) {
-      marker.record(
-          marker.integrity() == Integrity.INTACT ? Integrity.TRUNCATED : marker.integrity());
+      marker.recordTruncation();
     }
     // RocksDB drops a short tail itself, once it has made sure that no other node is writing it.
     if (flaw.kind() != LogScan.Kind.SHORT) {
@@ -192,6 +193,11 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
       throws IOException {
     RocksTables tables = RocksTables.open(directory, options, recovery);
     try {
+      SyncedSequence note = new SyncedSequence(directory);
+      if (note.read() > tables.sequence()) {
+        marker.recordTruncation();
+        note.forget();
+      }
       if (options.durability() == Durability.OS) {
         marker.beginUnsyncedWrites();
       } else {

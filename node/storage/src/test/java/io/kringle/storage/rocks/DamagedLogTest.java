@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Durability;
 import io.kringle.common.Bytes;
+import io.kringle.common.io.SyncedFiles;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ArcStorage.Batch;
 import io.kringle.replication.Integrity;
@@ -65,6 +66,8 @@ final class DamagedLogTest {
     }
     Path left = copy(live);
     storage.close();
+    // A test that cuts the log short means a write that was never synced.
+    Files.deleteIfExists(left.resolve(SyncedSequence.NAME));
     return left;
   }
 
@@ -109,6 +112,27 @@ final class DamagedLogTest {
         .isInstanceOf(DamagedStorageException.class)
         .hasMessageContaining("storage directory " + directory + " is damaged")
         .hasMessageContaining(log.getFileName() + " is corrupt at byte");
+  }
+
+  @Test
+  void logThatLostSyncedWritesIsAPossibleLossOnce() throws IOException {
+    Path directory = temporary.resolve("stopped");
+    RocksStorage storage = open(directory);
+    for (int i = 1; i <= BATCHES; i++) {
+      commit(storage, i);
+    }
+    storage.close();
+    SyncedFiles.truncate(onlyLog(directory), Files.size(onlyLog(directory)) / 2);
+
+    RocksStorage found = open(directory);
+    assertThat(entries(found)).isBetween(1, BATCHES - 1);
+    assertThat(found.integrity()).isEqualTo(Integrity.TRUNCATED);
+    found.integrityRecorded();
+    found.close();
+
+    RocksStorage again = open(directory);
+    assertThat(again.integrity()).isEqualTo(Integrity.INTACT);
+    again.close();
   }
 
   @Test
