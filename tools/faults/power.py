@@ -50,8 +50,8 @@ class Disk:
         subprocess.run([need('mkfs.ext4', 'e2fsprogs'), '-q', '-E', 'lazy_journal_init', self.image], check=True)
         self.mount()
         ring.resources.callback(subprocess.run, ['umount', '--lazy', self.directory])
+        # Not synced, as after an operator's cp.
         shutil.copytree(files, node.data, dirs_exist_ok=True)
-        subprocess.run(['sync', '--file-system', node.data], check=True)
 
     def mount(self):
         if subprocess.run(['mount', '-o', 'loop,noinit_itable', self.image, self.directory]).returncode:
@@ -235,4 +235,5 @@ def run(ring, durability):
             else:
                 check(FINDING not in ring.call('GET', '/v1/ring/nodes').text, f'the status has the finding {FINDING}')
         load.await_progress()
+        check(not any(ring.findings('data-set-aside', node) for node in ring.nodes), 'a replica was set aside')
         load.audit()

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -89,6 +91,24 @@ public final class SyncedFiles {
     syncName(target);
   }
 
+  /**
+   * Syncs a directory and the files in it, which another program may have just written. It skips
+   * links, subdirectories, and files that this user may not read.
+   *
+   * @param locked a file that is skipped too, because closing it would release this process's lock
+   */
+  public static void syncFilesIn(Path directory, Path locked) throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && !file.equals(locked)) {
+          sync(file);
+        }
+      }
+    }
+    sync(directory);
+    syncName(directory);
+  }
+
   /** Shortens a file. */
   public static void truncate(Path file, long size) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -107,10 +127,13 @@ public final class SyncedFiles {
   /** Syncs the directory in which a name was created or removed. */
   private static void syncName(Path path) throws IOException {
     Path directory = path.toAbsolutePath().getParent();
-    if (directory == null) {
-      return;
+    if (directory != null) {
+      sync(directory);
     }
-    try (FileChannel channel = FileChannel.open(directory)) {
+  }
+
+  private static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path)) {
       channel.force(true);
     } catch (AccessDeniedException unreadable) {
       // Windows opens no directory, and a drop box permits only writing.

@@ -53,6 +53,7 @@ import org.slf4j.Logger;
  */
 public final class DataDirectory implements AutoCloseable {
   private static final String RECORDS = "records";
+  private static final String LOCK = "lock";
   private static final String SCRATCH = "scratch";
   private static final Logger LOG = Logs.get(DataDirectory.class);
   private static final Set<StandardOpenOption> LOCK_OPTIONS =
@@ -81,6 +82,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       delete(path.resolve(SCRATCH));
       closeToOthers(path);
+      syncCopiedFiles(path);
       IdentityFile file = new IdentityFile(path);
       Identity identity;
       if (file.exists()) {
@@ -141,7 +143,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     try {
       PrivateFiles.createDirectory(path);
-      Path file = path.resolve("lock");
+      Path file = path.resolve(LOCK);
       channel = FileChannel.open(file, LOCK_OPTIONS, PrivateFiles.attributes(file));
     } catch (IOException unwritable) {
       throw NodeFiles.failure("cannot write to the data directory " + path, unwritable);
@@ -152,6 +154,15 @@ public final class DataDirectory implements AutoCloseable {
       throw inUse;
     }
     return channel;
+  }
+
+  /** An operator may have just copied the key, the certificate and the settings here. */
+  private static void syncCopiedFiles(Path path) {
+    try {
+      SyncedFiles.syncFilesIn(path, path.resolve(LOCK));
+    } catch (IOException failed) {
+      throw NodeFiles.failure("cannot sync the data directory " + path, failed);
+    }
   }
 
   /** Removes the permissions of other users, with a warning. */
@@ -212,7 +223,8 @@ public final class DataDirectory implements AutoCloseable {
       throw refusal(
           path,
           "holds records, but identity.json, which names the node that they belong to, is"
-              + " missing");
+              + " missing: "
+              + IdentityFile.REMEDY);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.kringle.node.files;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,6 +19,11 @@ import java.util.Optional;
 final class IdentityFile {
   /** The format that this version reads and writes. */
   static final int FORMAT = 1;
+
+  /** The records are useless without the incarnation that has made their promises. */
+  static final String REMEDY =
+      "restore identity.json from a copy of this directory. If the other nodes are intact, you can"
+          + " instead move both it and 'records' away, and the node rejoins as a new member";
 
   private static final String ASIDE = "recordsGoAside";
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -48,6 +54,9 @@ final class IdentityFile {
   Identity read() {
     try {
       JsonNode json = json();
+      if (!json.has("format")) {
+        throw ApiFailures.cannotStart(file + " is corrupt: " + REMEDY);
+      }
       int format = json.path("format").asInt();
       if (format != FORMAT) {
         throw ApiFailures.cannotStart(
@@ -61,7 +70,9 @@ final class IdentityFile {
       Optional<Id> ringId =
           Optional.ofNullable(json.get("ringId")).map(node -> Id.ofHex(node.asText()));
       return new Identity(Id.ofHex(json.path("id").asText()), incarnation.asLong(), ringId);
-    } catch (IOException | IllegalArgumentException unreadable) {
+    } catch (JsonProcessingException | IllegalArgumentException corrupt) {
+      throw ApiFailures.cannotStart(file + " is corrupt: " + REMEDY, corrupt);
+    } catch (IOException unreadable) {
       throw NodeFiles.failure("cannot read " + file, unreadable);
     }
   }

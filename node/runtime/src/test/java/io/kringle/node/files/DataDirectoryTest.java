@@ -146,7 +146,7 @@ class DataDirectoryTest {
 
     assertThatThrownBy(() -> open("data"))
         .isInstanceOf(KringleException.class)
-        .hasMessageContaining("identity.json")
+        .hasMessageContainingAll("identity.json is corrupt", "rejoins as a new member")
         .satisfies(thrown -> assertThat(thrown.getMessage()).doesNotContain("\n"));
   }
 
