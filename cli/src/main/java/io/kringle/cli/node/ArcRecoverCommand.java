@@ -212,16 +212,16 @@ final class ArcRecoverCommand implements Callable<Integer> {
     if (!recovery.obstacles().isEmpty()) {
       return rejection(recovery.obstacles());
     }
-    String incomplete =
+    String options =
         recovery.caughtUp()
-            ? ""
-            : " This replica is incomplete: --accept-incomplete recovers the records that it has.";
+            ? " Pass --accept-data-loss to proceed."
+            : " This replica is incomplete, so the records that it lacks would be lost too. Pass"
+                + " both --accept-data-loss and --accept-incomplete to proceed.";
     return LineWrapper.words(
         "",
         0,
         "This replica would become the only member. Writes committed after its last entry would be"
             + " lost, and the other members would discard their replicas if they return."
-            + incomplete
-            + " Pass --accept-data-loss to proceed.");
+            + options);
   }
 }
