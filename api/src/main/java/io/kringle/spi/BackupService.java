@@ -39,8 +39,8 @@ public interface BackupService {
   KringleFuture<Page> readAvailable(Optional<String> cursor, boolean includesCaches);
 
   /**
-   * Reads, as a partial backup, a replica that this node has set aside because its range was
-   * declared empty. It has no caches.
+   * Reads, as a partial backup, a replica that this node has set aside because its range has
+   * continued without its data. It has no caches.
    *
    * @param number the hexadecimal number from the node's health warning
    */

@@ -66,8 +66,8 @@ public final class BackupCommand implements Callable<Integer> {
       names = "--set-aside",
       paramLabel = "NUMBER",
       description =
-          "Write a partial backup of a replica that this node has set aside, because its range was"
-              + " declared empty. 'kringle status' shows the number.")
+          "Write a partial backup of a replica that this node has set aside, because its range has"
+              + " continued without its data. 'kringle status' shows the number.")
   private Optional<String> setAside = Optional.empty();
 
   @Override

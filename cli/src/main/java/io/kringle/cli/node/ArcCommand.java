@@ -41,7 +41,8 @@ public final class ArcCommand implements Runnable {
 
   @Command(
       description = {
-        "Delete a replica that this node has set aside, because its range was declared empty.",
+        "Delete a replica that this node has set aside, because its range has continued without its"
+            + " data.",
         "It may be the only copy: save it first with 'kringle backup FILE --set-aside NUMBER'."
       })
   void discard(

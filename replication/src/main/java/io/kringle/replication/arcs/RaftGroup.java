@@ -393,8 +393,8 @@ public final class RaftGroup implements RoleTransitions {
   }
 
   /**
-   * Removes the replica of a range that was declared empty, and keeps its data. The end of the log
-   * may have acknowledged writes, so it is applied as far as it leaves the arc as it is.
+   * Removes the replica, and keeps its data, which may be the only copy. The end of the log may
+   * have acknowledged writes, so it is applied as far as it leaves the arc as it is.
    */
   void setAside(long generation) {
     follow(replica.term(), Optional.empty());

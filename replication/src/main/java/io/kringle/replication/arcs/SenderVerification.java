@@ -232,6 +232,17 @@ public final class SenderVerification {
     } else if (fence.isPresent() && report.reply().leaderless()) {
       // Only a leader shows that the new lineage still has the data.
       group.superseded();
+    } else if (fence.isPresent()
+        && !group.replica.isInstalling()
+        && fence.get().mayLack(group.replica.lastApplied())) {
+      LOG.warn(
+          "Setting aside the local replica of {}: it may have writes that the other replicas have"
+              + " lost, as reported by {}. 'kringle status' says how to get its data",
+          group,
+          report.by());
+      // The arcs that were split off meanwhile may need this node's vote.
+      node.doubts.cast(group.replica.range());
+      group.setAside(fence.get().generation());
     } else if (fence.isPresent()) {
       LOG.warn(
           "Discarding the local replica of {}: its key range was recovered from another replica"

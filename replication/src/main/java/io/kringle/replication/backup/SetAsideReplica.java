@@ -5,7 +5,7 @@ import io.kringle.ring.Message;
 import java.util.Optional;
 
 /**
- * Describes a replica that reappeared after an operator had given its key range up as lost.
+ * Describes a replica that reappeared after its key range had continued without its data.
  *
  * @param header the times and epochs of its pages, without rows
  * @param pages the number of pages so far

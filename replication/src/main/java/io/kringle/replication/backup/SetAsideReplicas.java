@@ -22,9 +22,9 @@ import java.util.function.Consumer;
 
 /**
  * Keeps the data of replicas that reappeared after an operator had given their key range up as
- * lost, until the operator discards it. It may be the only copy. The rows move from the records
- * into backup pages, which are stored as the log of an unused arc number, so that the node can
- * replicate the range again.
+ * lost, or after the other replicas had lost writes, until an operator discards it. It may be the
+ * only copy. The rows move from the records into backup pages, which are stored as the log of an
+ * unused arc number, so that the node can replicate the range again.
  *
  * <p>Invariant: after every batch, each row is in the records or in a page. No replica is created
  * in a range whose rows are still being moved.

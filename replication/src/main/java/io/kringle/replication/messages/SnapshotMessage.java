@@ -8,6 +8,7 @@ import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.PastSplit;
+import io.kringle.replication.messages.stored.TermStart;
 import io.kringle.ring.Id;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
    *
    * @param restart whether to discard a partial snapshot; otherwise the transfer may resume it
    * @param index the log continues after this index
+   * @param terms of the entries up to {@code index}, oldest first, as far as they are known
    * @param configuration as of {@code index}, like the splits, the marks and the arc's time
    */
   record InstallSnapshot(
@@ -28,6 +30,7 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       boolean restart,
       long index,
       long indexTerm,
+      List<TermStart> terms,
       Configuration configuration,
       List<PastSplit> splits,
       ArcMarks marks,
@@ -39,6 +42,9 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       Ranges.notNegative("an index", index);
       Ranges.notNegative("a term", indexTerm);
       Ranges.notNegative("a time", time);
+      Ranges.atMost("the number of past terms", TermStart.MAX_KEPT, terms.size());
+      terms.forEach(start -> Ranges.atMost("the start of a past term", index, start.index()));
+      terms = List.copyOf(terms);
       splits = FieldRanges.splits(configuration.generation(), term, splits);
     }
   }

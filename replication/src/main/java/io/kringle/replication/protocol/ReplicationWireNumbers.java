@@ -47,6 +47,7 @@ import io.kringle.replication.messages.stored.RowChange;
 import io.kringle.replication.messages.stored.SpaceCharge;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.messages.stored.TermStart;
 import io.kringle.replication.messages.stored.UnreadableRanges;
 import io.kringle.replication.records.RecordMessage;
 import io.kringle.replication.service.collections.CollectionMessage;
@@ -59,7 +60,7 @@ import io.kringle.spi.RestorePlan;
 
 /**
  * Assigns the numbers that identify replication's message types on the wire: 100 to 199, 300 to
- * 349, 459, 460, and 500 to 549. It lists those of Raft, of requests and of the stored formats;
+ * 349, 459 to 461, and 500 to 549. It lists those of Raft, of requests and of the stored formats;
  * each subject adds its own. The ring registers {@code Peer} and {@code Endpoint}.
  */
 public final class ReplicationWireNumbers {
@@ -236,6 +237,7 @@ public final class ReplicationWireNumbers {
         .addCarried(547, AppliedEntries.class)
         .add(548, AppliedEntries.Position.class)
         .addCarried(149, UnreadableRanges.class)
-        .add(343, UnreadableRanges.Range.class);
+        .add(343, UnreadableRanges.Range.class)
+        .add(461, TermStart.class);
   }
 }

@@ -5,6 +5,7 @@ import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.RecoveryFence;
@@ -134,6 +135,17 @@ public final class Follower {
         message.term(),
         from.equals(replica.leader().orElse(null)) ? replica.leader() : Optional.of(from));
     return true;
+  }
+
+  /**
+   * Tells the leader if its snapshot contradicts a committed entry, and returns whether it does.
+   */
+  public boolean reportsDivergence(Peer leader, SnapshotMessage.InstallSnapshot offer) {
+    boolean diverges = replica.divergesFrom(offer);
+    if (diverges) {
+      reply(leader, false, 0, 0);
+    }
+    return diverges;
   }
 
   /** Whether the leader's log contradicts a committed entry, so that nothing may be taken. */

@@ -115,14 +115,16 @@ public final class Leadership {
   }
 
   private Entry resumption(long above) {
+    long last = replica.log.last();
     return new Entry.Resume(
         replica.term(),
-        RecoveryFence.resuming(replica.arc, replica.configuration(), above, node.world.random()));
+        RecoveryFence.by(replica.arc, replica.configuration(), above, node.world.random())
+            .resuming(replica.generation(), last, replica.log.termsUpTo(last)));
   }
 
   /**
    * Starts a lineage above a generation, if that is possible now, because another history of the
-   * arc has committed entries. Its replicas are then rebuilt.
+   * arc has committed entries. Its replicas are then set aside and rebuilt.
    */
   public void resumeAbove(long generation) {
     if (mayPropose()

@@ -6,9 +6,11 @@ import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Reads;
 import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.TermStart;
 import io.kringle.ring.Codec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,7 @@ public final class Log {
   private final Codec codec;
   private final List<Slot> slots = new ArrayList<>();
 
-  /** The term from each index on, so that no lookup of a term reads from storage. */
+  /** The term from each index on, so that no lookup reads from storage. It begins before base. */
   private final NavigableMap<Long, Long> terms = new TreeMap<>();
 
   private long cachedFrom;
@@ -243,8 +245,9 @@ public final class Log {
   public void compactTo(long index) {
     baseTerm = termAt(index);
     base = index;
-    terms.headMap(index, false).clear();
-    terms.put(index, baseTerm);
+    for (int kept = terms.headMap(index, true).size(); kept > TermStart.MAX_KEPT; kept--) {
+      terms.pollFirstEntry();
+    }
     if (cachedFrom <= index) {
       List<Slot> dropped = slots.subList(0, (int) (index + 1 - cachedFrom));
       dropped.forEach(slot -> cachedBytes -= slot.bytes.size());
@@ -265,6 +268,24 @@ public final class Log {
     saved = index;
     durable = index;
     truncations++;
+  }
+
+  /** Returns the latest starts of terms up to an index, oldest first. */
+  public List<TermStart> termsUpTo(long index) {
+    NavigableMap<Long, Long> starts = terms.headMap(index, true);
+    return starts.entrySet().stream()
+        .skip(Math.max(0, starts.size() - TermStart.MAX_KEPT))
+        .map(start -> new TermStart(start.getKey(), start.getValue()))
+        .toList();
+  }
+
+  /** Adds the terms of the entries before a log that was just created or reset. */
+  void restoreTerms(List<TermStart> past) {
+    past.forEach(start -> terms.putIfAbsent(start.index(), start.term()));
+    Map.Entry<Long, Long> before = terms.lowerEntry(base);
+    if (before != null && before.getValue() == baseTerm) {
+      terms.remove(base);
+    }
   }
 
   /** Returns encoded entries from {@code first} on, up to {@code maxBytes} but at least one. */

@@ -17,6 +17,7 @@ import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RemovedReplica;
+import io.kringle.replication.messages.stored.TermStart;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
@@ -90,6 +91,7 @@ public final class Replica implements Journal.Writer {
     this.arc = arc;
     this.owner = owner;
     this.log = new Log(arc, node.storage, node.codec, meta.base(), meta.baseTerm());
+    log.restoreTerms(meta.terms());
     this.configurations = new Configurations(meta.applied(), meta.configuration());
     this.splits = new PastSplits(meta.splits());
     this.clock = new ArcClock(node.world, meta.time());
@@ -122,6 +124,7 @@ public final class Replica implements Journal.Writer {
         vote,
         log.base(),
         log.baseTerm(),
+        log.termsUpTo(log.base()),
         writeBack.written(),
         installing,
         cursor,
@@ -325,7 +328,7 @@ public final class Replica implements Journal.Writer {
    * has diverged, now or earlier. That happens only if a majority has lost writes. Terms never
    * decrease along a log, so a compacted entry has at most the term of the base.
    */
-  public boolean divergesAt(long index, long entryTerm) {
+  boolean divergesAt(long index, long entryTerm) {
     if (!hasDiverged
         && !installing
         && index <= everCommitted()
@@ -334,6 +337,17 @@ public final class Replica implements Journal.Writer {
       node.world.report(event("replica-diverged").with("index", index));
     }
     return hasDiverged;
+  }
+
+  /** Like {@link #divergesAt}, for the last committed entry that a snapshot would replace. */
+  boolean divergesFrom(SnapshotMessage.InstallSnapshot offer) {
+    long last = everCommitted();
+    if (offer.index() <= last) {
+      return divergesAt(offer.index(), offer.indexTerm());
+    }
+    return TermStart.termAt(last, offer.terms())
+        .map(ofLeader -> divergesAt(last, ofLeader))
+        .orElse(hasDiverged);
   }
 
   /** Keeps this replica from taking entries and from leading, until it is replaced. */
@@ -404,6 +418,7 @@ public final class Replica implements Journal.Writer {
     cursor = Optional.empty();
     offer.splits().forEach(splits::add);
     log.reset(offer.index(), offer.indexTerm());
+    log.restoreTerms(offer.terms());
 
     configurations.reset(offer.index(), offer.configuration());
     applied = offer.index();

@@ -53,7 +53,9 @@ enum Forgery {
               1L << 52,
               group.replica.configuration().voters(),
               0,
-              0);
+              0,
+              0,
+              List.of());
       return new RecoveryMessage.Recovered(
           group.replica.arc, fence.generation(), fence.generation(), fence, List.of());
     }
@@ -253,6 +255,7 @@ enum Forgery {
         true,
         1_000_000,
         term,
+        List.of(),
         configuration,
         List.of(),
         ArcMarks.NONE,

@@ -84,7 +84,7 @@ final class MessagesTest {
           Optional.class,
           Optional.empty(),
           RecoveryFence.class,
-          new RecoveryFence(0, Id.ZERO, Id.ZERO, 0, List.of(), 0, 0),
+          new RecoveryFence(0, Id.ZERO, Id.ZERO, 0, List.of(), 0, 0, 0, List.of()),
           Peer.class,
           new Peer(Id.ZERO, new Endpoint("10.0.0.9", 9), 9));
 
@@ -118,8 +118,7 @@ final class MessagesTest {
             n ->
                 n >= 100 && n < 200
                     || n >= 300 && n < 350
-                    || n == 459
-                    || n == 460
+                    || n >= 459 && n <= 461
                     || n >= 500 && n < 550);
   }
 

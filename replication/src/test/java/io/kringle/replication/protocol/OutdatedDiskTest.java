@@ -6,21 +6,28 @@ import io.kringle.RecoveryConsent;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Backups;
 import io.kringle.replication.Recovery;
+import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.backup.BackupMessage;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.DiskMessage;
+import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.spi.BackupService.Page;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,7 +37,10 @@ class OutdatedDiskTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final int KEYS = 12;
 
-  private final Cluster cluster = new Cluster(7);
+  private static final int LOG_ENTRIES = 64;
+
+  private final Cluster cluster =
+      new Cluster(7, ReplicationConfig.DEFAULT.withLog(LOG_ENTRIES, 1 << 10));
 
   private void grow(int nodes) {
     cluster.grow(nodes);
@@ -224,6 +234,47 @@ class OutdatedDiskTest {
     settle();
     assertThat(outdated()).isEqualTo(1);
     assertAllHave("second");
+  }
+
+  /**
+   * With many later writes, the node that knows better is offered a snapshot instead of the log.
+   */
+  @ParameterizedTest(name = "after {0} later writes")
+  @ValueSource(ints = {1, 4 * LOG_ENTRIES})
+  void writesThatAnUnnoticedOldCopyLostAreReportedAndSetAside(int later) {
+    Disk copy = copyFromBeforeWhatTwoAcknowledged();
+    Cluster.Node witness = cluster.node(0);
+    witness.kill();
+    cluster.node(1).kill();
+    cluster.forgetDecisions();
+    cluster.node(1).disk = copy;
+    cluster.node(1).restart();
+    cluster.node(2).restart();
+    cluster.run(Duration.ofSeconds(10));
+    for (int i = 0; i < later * KEYS; i++) {
+      assertThat(cluster.node(2).put("key " + i % KEYS, "third").isOk()).isTrue();
+    }
+
+    cluster.forgetDecisions();
+    witness.restart();
+    cluster.run(Duration.ofSeconds(20));
+    settle();
+
+    assertThat(cluster.all()).anyMatch(node -> node.replication.arcsWithPossibleLoss() > 0);
+    assertAllHave("third");
+    Backups backups = witness.replication.backups();
+    assertThat(backups.setAside().keySet().stream().flatMap(number -> firstRows(witness, number)))
+        .hasSize(KEYS)
+        .map(row -> ((StoredState) row.value()).value().orElseThrow())
+        .containsOnly(Bytes.utf8("second"));
+  }
+
+  private static Stream<BackupMessage.Row> firstRows(Cluster.Node node, long setAside) {
+    Result<Page> page =
+        node.call(
+            done -> node.replication.backups().readSetAside(setAside, Optional.empty(), done));
+    return ((BackupMessage.Content) Cluster.codec().decode(Outcomes.valueOf(page).content()))
+        .rows().stream();
   }
 
   @Test

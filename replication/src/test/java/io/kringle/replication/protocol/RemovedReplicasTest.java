@@ -91,6 +91,7 @@ class RemovedReplicasTest {
         true,
         then.applied(),
         then.term(),
+        List.of(),
         configuration,
         List.of(),
         ArcMarks.NONE,

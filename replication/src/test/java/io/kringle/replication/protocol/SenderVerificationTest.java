@@ -221,6 +221,7 @@ final class SenderVerificationTest {
             Optional.empty(),
             now.base(),
             now.baseTerm(),
+            now.terms(),
             now.applied(),
             false,
             Optional.empty(),

@@ -9,6 +9,7 @@ import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Write;
 import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.TermStart;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.Disk;
 import io.kringle.ring.Endpoint;
@@ -116,6 +117,35 @@ final class LogTest {
         .extracting(ArcStorage.LogEntry::index)
         .containsExactly(3L, 4L);
     log.checkInvariants(3, 4);
+  }
+
+  @Test
+  void termsOfCompactedEntriesOutlastARestart() {
+    append(1, 1, 3, 3, 4);
+    log.durable(save());
+    log.compactTo(4);
+    save();
+
+    Log again = reread(4, 3);
+    again.restoreTerms(log.termsUpTo(4));
+
+    assertThat(again.termsUpTo(5))
+        .containsExactly(
+            new TermStart(0, 0), new TermStart(1, 1), new TermStart(3, 3), new TermStart(5, 4));
+  }
+
+  @Test
+  void keepsOnlyTheLatestTermsOfCompactedEntries() {
+    int last = 2 * TermStart.MAX_KEPT;
+    for (int term = 1; term <= last; term++) {
+      append(term);
+    }
+    log.durable(save());
+
+    log.compactTo(last);
+
+    assertThat(log.termsUpTo(last)).hasSize(TermStart.MAX_KEPT).endsWith(new TermStart(last, last));
+    assertThat(log.termsUpTo(TermStart.MAX_KEPT)).isEmpty();
   }
 
   @Test

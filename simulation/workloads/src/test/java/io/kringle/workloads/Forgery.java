@@ -78,6 +78,7 @@ public final class Forgery {
         offer.restart(),
         offer.index(),
         offer.indexTerm(),
+        offer.terms(),
         offer.configuration(),
         offer.splits(),
         ArcMarks.NONE,

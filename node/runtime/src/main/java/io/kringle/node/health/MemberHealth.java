@@ -246,7 +246,8 @@ public final class MemberHealth extends HealthCheck implements RingListener {
   }
 
   private static String setAside(long number, Arc range) {
-    return ("this node has set aside its data of %s to %s, because that range was declared empty:"
+    return ("this node has set aside its data of %s to %s, because that range has continued"
+            + " without it, and may lack some of its writes:"
             + " on this node, save it with 'kringle backup FILE --set-aside %3$016x', and"
             + " delete it with 'kringle arc discard %3$016x'")
         .formatted(range.from().brief(), range.to().brief(), number);

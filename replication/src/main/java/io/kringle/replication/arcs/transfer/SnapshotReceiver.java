@@ -50,10 +50,7 @@ public record SnapshotReceiver(
           offer.configuration());
       return;
     }
-    if (!follower.acceptsLeader(from, offer)) {
-      return;
-    }
-    if (replica.divergesAt(offer.index(), offer.indexTerm())) {
+    if (!follower.acceptsLeader(from, offer) || follower.reportsDivergence(from, offer)) {
       return;
     }
     replica.followTime(offer.time());

@@ -180,6 +180,7 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
                 restart,
                 index,
                 indexTerm,
+                replica.log.termsUpTo(index),
                 configuration,
                 replica.splits.all(),
                 replica.marks(),

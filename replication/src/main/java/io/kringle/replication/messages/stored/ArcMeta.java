@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param term the current term
  * @param vote the candidate voted for in that term
  * @param base index of the last compacted entry, whose term is {@code baseTerm}
+ * @param terms of the compacted entries, oldest first, as far as they are known
  * @param applied the records reflect at least the entries up to this index
  * @param installing whether a snapshot is being installed, so that the records are unusable
  * @param cursor key of the last installed record
@@ -26,6 +27,7 @@ public record ArcMeta(
     Optional<Peer> vote,
     long base,
     long baseTerm,
+    List<TermStart> terms,
     long applied,
     boolean installing,
     Optional<String> cursor,
@@ -35,6 +37,7 @@ public record ArcMeta(
     long copied)
     implements Message {
   public ArcMeta {
+    terms = List.copyOf(terms);
     splits = List.copyOf(splits);
   }
 
@@ -67,6 +70,7 @@ public record ArcMeta(
         Optional.empty(),
         0,
         0,
+        List.of(),
         0,
         true,
         Optional.empty(),
@@ -96,6 +100,7 @@ public record ArcMeta(
         Optional.empty(),
         index,
         term,
+        List.of(),
         index,
         false,
         Optional.empty(),

@@ -5,6 +5,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -22,9 +23,19 @@ import java.util.random.RandomGenerator;
  * @param former at most {@value #MAX_FORMER} former members
  * @param emptied the generation with which the range was last declared empty; 0: never
  * @param origin the generation from which the arc has resumed by itself; 0 if an operator decided
+ * @param lastIndex the end of the log from which it has resumed by itself
+ * @param terms the last {@value #MAX_TERMS} terms of that log, oldest first
  */
 public record RecoveryFence(
-    long arc, Id from, Id to, long generation, List<Peer> former, long emptied, long origin) {
+    long arc,
+    Id from,
+    Id to,
+    long generation,
+    List<Peer> former,
+    long emptied,
+    long origin,
+    long lastIndex,
+    List<TermStart> terms) {
   private static final int CHANGE_BITS = 32;
   private static final int DRAWN_BITS = 20;
 
@@ -34,24 +45,17 @@ public record RecoveryFence(
   /** Further former members are not notified, only answered. */
   private static final int MAX_FORMER = 16;
 
+  /** Every configuration of the lineage carries them. */
+  private static final int MAX_TERMS = 4;
+
   public RecoveryFence {
     former = List.copyOf(former);
+    terms = List.copyOf(terms);
   }
 
   /** Creates the fence of an operator's recovery, above the highest known generation. */
   public static RecoveryFence by(
       long arc, Configuration before, long highest, RandomGenerator random) {
-    return after(arc, before, highest, 0, random);
-  }
-
-  /** Creates the fence of an {@link Entry.Resume}, above the highest known generation. */
-  public static RecoveryFence resuming(
-      long arc, Configuration before, long highest, RandomGenerator random) {
-    return after(arc, before, highest, before.generation(), random);
-  }
-
-  private static RecoveryFence after(
-      long arc, Configuration before, long highest, long origin, RandomGenerator random) {
     long generation = firstGeneration(1L + recoveries(highest), random);
     List<Peer> former = new ArrayList<>(before.members());
     before.fence().ifPresent(earlier -> former.addAll(earlier.former()));
@@ -62,13 +66,22 @@ public record RecoveryFence(
         generation,
         former.stream().distinct().limit(MAX_FORMER).toList(),
         before.fence().map(RecoveryFence::emptied).orElse(0L),
-        origin);
+        0,
+        0,
+        List.of());
+  }
+
+  /** Returns this fence as that of an {@link Entry.Resume}, which ends a log of this generation. */
+  public RecoveryFence resuming(long ofLog, long last, List<TermStart> starts) {
+    List<TermStart> latest = starts.subList(Math.max(0, starts.size() - MAX_TERMS), starts.size());
+    return new RecoveryFence(arc, from, to, generation, former, emptied, ofLog, last, latest);
   }
 
   /** Creates the fence of a range that is declared empty, whose former members are unknown. */
   public static RecoveryFence ofEmpty(long arc, Arc range, int recoveries, RandomGenerator random) {
     long generation = firstGeneration(recoveries, random);
-    return new RecoveryFence(arc, range.from(), range.to(), generation, List.of(), generation, 0);
+    return new RecoveryFence(
+        arc, range.from(), range.to(), generation, List.of(), generation, 0, 0, List.of());
   }
 
   private static long firstGeneration(long recoveries, RandomGenerator random) {
@@ -132,5 +145,14 @@ public record RecoveryFence(
   /** Whether the range was declared empty without the data of a replica of that generation. */
   public boolean hasEmptied(long other) {
     return lineage(emptied) > lineage(other);
+  }
+
+  /** Whether the arc has resumed by itself, from a log that is not known to include this entry. */
+  public boolean mayLack(AppliedEntries.Position entry) {
+    boolean isIncluded =
+        entry.arc() == arc
+            && entry.index() <= lastIndex
+            && TermStart.termAt(entry.index(), terms).equals(Optional.of(entry.term()));
+    return origin != 0 && !isIncluded;
   }
 }
