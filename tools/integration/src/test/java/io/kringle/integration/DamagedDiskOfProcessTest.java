@@ -137,7 +137,9 @@ class DamagedDiskOfProcessTest {
       Path accepting =
           Files.writeString(directory.resolve("accept"), "kringle.store.accept-damage = true");
       Web again = new Web(processes.start("a", "--config", accepting.toString()));
-      assertThat(again.get("/v1/kv/key-0").statusCode()).isEqualTo(200);
+      // It first waits for other nodes, in case its disk is an old copy from before the ring grew.
+      Await.await()
+          .untilAsserted(() -> assertThat(again.get("/v1/kv/key-0").statusCode()).isEqualTo(200));
       assertThat(again.get("/v1/kv/key-" + (KEYS - 1)).statusCode()).isEqualTo(404);
       assertThat(processes.log("a")).contains("ERROR", "continuing without");
       assertThat(processes.data("a").resolve("records.aside-1")).isNotEmptyDirectory();
