@@ -166,12 +166,14 @@ public sealed interface LeaseItem extends Message {
    * @param last the last token that was issued, or the start of the epoch
    * @param recoveries the number of recoveries of the arc that {@code last} accounts for
    * @param isRecovering whether nothing may be granted yet, because lost leases may still be valid
+   * @param since when that began, on the collection's clock; 0 until a leader has noted it
    */
-  record TokenCounter(long last, int recoveries, boolean isRecovering, UnknownFields unknown)
+  record TokenCounter(
+      long last, int recoveries, boolean isRecovering, long since, UnknownFields unknown)
       implements LeaseItem {
 
     /** The counter of an unused shard. */
-    public static final TokenCounter INITIAL = new TokenCounter(0, 0, false, UnknownFields.NONE);
+    public static final TokenCounter INITIAL = new TokenCounter(0, 0, false, 0, UnknownFields.NONE);
 
     /** Keeps tokens below 2^53, which every JSON parser reads exactly, for 2 047 epochs. */
     private static final int COUNT_BITS = 42;
@@ -179,6 +181,7 @@ public sealed interface LeaseItem extends Message {
     public TokenCounter {
       Ranges.notNegative("last", last);
       Ranges.count("recoveries", recoveries);
+      Ranges.notNegative("since", since);
     }
 
     @Override
@@ -187,17 +190,21 @@ public sealed interface LeaseItem extends Message {
     }
 
     public TokenCounter next() {
-      return new TokenCounter(last + 1, recoveries, isRecovering, unknown);
+      return new TokenCounter(last + 1, recoveries, isRecovering, since, unknown);
     }
 
     /** Skips one epoch per new recovery, as the start of an earlier epoch may have been lost. */
     public TokenCounter nextEpoch(int arcRecoveries) {
       long epoch = (last >> COUNT_BITS) + Math.max(1, arcRecoveries - recoveries);
-      return new TokenCounter(epoch << COUNT_BITS, arcRecoveries, true, unknown);
+      return new TokenCounter(epoch << COUNT_BITS, arcRecoveries, true, 0, unknown);
+    }
+
+    public TokenCounter recoveringSince(long time) {
+      return new TokenCounter(last, recoveries, true, time, unknown);
     }
 
     public TokenCounter recovered() {
-      return new TokenCounter(last, recoveries, false, unknown);
+      return new TokenCounter(last, recoveries, false, 0, unknown);
     }
 
     /** Returns whether a token belongs to the current epoch. */

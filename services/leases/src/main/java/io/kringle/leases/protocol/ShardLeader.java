@@ -67,7 +67,10 @@ final class ShardLeader implements ServiceState {
     sweep = new Alarm(context, this::expire);
     table = new LeaseTable(context.items(), context.tokens(), context.term().recoveries());
     expiry = new LeaseExpiry(context, table, server.knownSilences(context.id()));
-    recoveryEnd = context.now() + recoveryDelay.toNanos();
+    // Otherwise each change of the leader would restart the delay.
+    long since = table.counter().since();
+    long waitedMillis = since == 0 ? 0 : Math.max(0, context.time() - since);
+    recoveryEnd = context.now() + recoveryDelay.minusMillis(waitedMillis).toNanos();
     sweep.within(Duration.ZERO);
   }
 
@@ -335,6 +338,8 @@ final class ShardLeader implements ServiceState {
     long untilRecovered = recoveryEnd - context.now();
     if (table.counter().isRecovering() && untilRecovered <= 0) {
       table.put(table.counter().recovered());
+    } else if (table.counter().isRecovering() && table.counter().since() == 0) {
+      table.put(table.counter().recoveringSince(context.time() + 1));
     }
     long quiet = expiry.quietFor();
     List<StoredLease> expired =

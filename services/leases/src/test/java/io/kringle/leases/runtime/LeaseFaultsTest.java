@@ -7,6 +7,9 @@ import io.kringle.Kringle;
 import io.kringle.KringlePool;
 import io.kringle.Lease;
 import io.kringle.RecoveryConsent;
+import io.kringle.leases.protocol.LeaseShards;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -213,6 +216,30 @@ class LeaseFaultsTest extends LeaseRing {
     assertThat(waiter).isNotDone();
 
     assertThat(get(waiter).token()).isGreaterThan(lost.token()).isLessThan(1L << 53);
+  }
+
+  @Test
+  void aNewLeaderContinuesTheDelayOfARecovery() {
+    start(3);
+    ring.crash(1);
+    ring.crash(2);
+    run(10);
+    Id shard = LeaseShards.ALL.collectionOf("a");
+    for (var arc : get(ring.node(0).describe()).arcs()) {
+      if (new Arc(Id.ofHex(arc.from()), Id.ofHex(arc.to())).contains(shard)) {
+        get(ring.node(0).recover(arc.number(), RecoveryConsent.LOSE_WRITES));
+      }
+    }
+    Duration recovered = ring.now();
+    assertThat(enqueue(0, "a")).isNotDone();
+    run(12);
+
+    ring.crash(0);
+    ring.restart(0);
+
+    acquire(0, "a");
+    assertThat(ring.now().minus(recovered))
+        .isBetween(Duration.ofSeconds(20), Duration.ofSeconds(30));
   }
 
   @Test
