@@ -48,8 +48,11 @@ public interface Backups {
   /** Dismisses the possible loss of every arc that was recovered; reports whether any had one. */
   void dismissLoss(Consumer<Result<Boolean>> done);
 
-  /** Returns the ranges of the replicas that this node has set aside, by number. */
-  Map<Long, Arc> setAside();
+  /** A replica that was set aside; {@code hasGaps} if damage has taken some of its records. */
+  record SetAside(Arc range, boolean hasGaps) {}
+
+  /** Returns the replicas that this node has set aside, by number. */
+  Map<Long, SetAside> setAside();
 
   /** Reads the next page of a replica that this node has set aside. */
   void readSetAside(

@@ -3,6 +3,7 @@ package io.kringle.replication.arcs;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.Entry.CommitMerge;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
@@ -92,13 +93,18 @@ public final class Merges {
    *
    * <p>After further splits and merges, a very stale replica may have ids outside the merged arc.
    * It ends only when all its ids are accounted for, as any arc that has them now may need this
-   * node's vote.
+   * node's vote. A replica whose committed entries contradict the {@code histories} is set aside
+   * instead.
    */
-  public void learn(PastMerge merge, long arc, List<PastSplit> splits) {
+  public void learn(
+      PastMerge merge, long arc, List<PastSplit> splits, List<CommittedTerms> histories) {
     RaftGroup left = groups.get(merge.left());
     if (left != null && left.replica.isAlive()) {
       left.applier.applyKnown(merge.index(), merge.term());
     }
+    ended(merge).stream()
+        .filter(group -> group.replica.divergesFrom(histories))
+        .forEach(group -> group.setAsideLostWrites(merge.whole().generation()));
     known.keySet().retainAll(groups.keySet());
     RaftGroup late = groups.get(arc);
     if (late == null || !merge.whole().isValid()) {
@@ -164,7 +170,12 @@ public final class Merges {
       Replica replica = group.replica;
       long term = RecoveryFence.termWithin(merge.whole().generation(), replica.term());
       node.removedReplicas.add(
-          replica.arc, Math.max(merge.term(), term), merge, replica.splits.all(), batch);
+          replica.arc,
+          Math.max(merge.term(), term),
+          merge,
+          replica.splits.all(),
+          replica.history(),
+          batch);
       replica.log.erase(batch);
     }
     List<Replica> ended = over.stream().map(group -> group.replica).toList();

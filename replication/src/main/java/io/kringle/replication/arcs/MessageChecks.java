@@ -3,11 +3,13 @@ package io.kringle.replication.arcs;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -43,6 +45,11 @@ record MessageChecks(
             && recovered.fence().hasEmptied(group.replica.generation())
         ? Optional.of(recovered.fence())
         : Optional.empty();
+  }
+
+  /** Returns what the sender claims to be committed. A lie can only keep data from deletion. */
+  List<CommittedTerms> histories() {
+    return message instanceof MemberMessage.Removed removed ? removed.histories() : List.of();
   }
 
   /** Returns the arc that the sender claims to be the successor. */

@@ -1,5 +1,6 @@
 package io.kringle.replication.arcs;
 
+import io.kringle.common.io.Logs;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.MembershipChanger;
@@ -17,6 +18,7 @@ import io.kringle.replication.messages.RepairMessage.AuditReport;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.PastMerge;
@@ -38,6 +40,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.slf4j.Logger;
 
 /**
  * The Raft server of one key range (arc) on this node (Ongaro, Ousterhout 2014). It connects the
@@ -47,6 +50,8 @@ import java.util.stream.LongStream;
  * <p>Invariant: nothing is promised to another node before it is durable.
  */
 public final class RaftGroup implements RoleTransitions {
+  private static final Logger LOG = Logs.get(RaftGroup.class);
+
   /** Registers the replicas that a Raft group creates. */
   public interface Adoption {
     /** Registers a replica whose metadata is stored, or about to be. */
@@ -179,8 +184,9 @@ public final class RaftGroup implements RoleTransitions {
       removed
           .merge()
           .ifPresentOrElse(
-              merge -> node.replicas.merged(merge, replica.arc, removed.splits()),
-              () -> discard(removed.splits(), removed.generation()));
+              merge ->
+                  node.replicas.merged(merge, replica.arc, removed.splits(), removed.histories()),
+              () -> leave(removed.splits(), removed.generation(), removed.histories()));
     }
   }
 
@@ -380,6 +386,26 @@ public final class RaftGroup implements RoleTransitions {
     endTerm();
   }
 
+  /** Removes a replica whose group has continued without it, with this history. */
+  void leave(List<PastSplit> passed, long generation, List<CommittedTerms> histories) {
+    if (replica.divergesFrom(histories)) {
+      setAsideLostWrites(generation);
+    } else {
+      discard(passed, generation);
+    }
+  }
+
+  /** Sets aside a replica that may have writes which the other replicas have lost. */
+  void setAsideLostWrites(long generation) {
+    LOG.warn(
+        "Setting aside the local replica of {}: it may have writes that the other replicas have"
+            + " lost. 'kringle status' says how to get its data",
+        this);
+    // The arcs that were split off meanwhile may need this node's vote.
+    node.doubts.cast(replica.range());
+    setAside(generation);
+  }
+
   /**
    * Removes the replica, except for skipped halves that include this node.
    *
@@ -397,6 +423,7 @@ public final class RaftGroup implements RoleTransitions {
    * have acknowledged writes, so it is applied as far as it leaves the arc as it is.
    */
   void setAside(long generation) {
+    replica.diverged();
     follow(replica.term(), Optional.empty());
     long last = replica.commit();
     while (last < replica.log.last() && !replica.log.entry(last + 1).isChange()) {
@@ -428,7 +455,7 @@ public final class RaftGroup implements RoleTransitions {
     retire();
     node.world.report(replica.event("replica-removed").with("generation", generation));
     ArcStorage.Batch batch = node.storage.batch();
-    node.removedReplicas.add(replica.arc, replica.term(), generation, batch);
+    node.removedReplicas.add(replica.arc, replica.term(), generation, replica.history(), batch);
     replica.log.erase(batch);
     return batch;
   }

@@ -114,10 +114,16 @@ public record ReplicaCreation(
             || message instanceof SnapshotMessage.SnapshotStatus;
     if (!isAnswer) {
       long arc = message.arc();
+      PastMerge merge = removed.merge().orElseThrow();
       node.send(
           from,
           new MemberMessage.Removed(
-              arc, removed.generation(), removed.term(), removed.splits(), removed.merge()));
+              arc,
+              removed.generation(),
+              removed.term(),
+              removed.splits(),
+              removed.merge(),
+              node.removedReplicas.histories(merge.left(), merge.right())));
     }
   }
 
@@ -143,7 +149,12 @@ public record ReplicaCreation(
         node.send(
             from,
             new MemberMessage.Removed(
-                check.arc(), committed.generation(), term, List.of(), Optional.of(into)));
+                check.arc(),
+                committed.generation(),
+                term,
+                List.of(),
+                Optional.of(into),
+                node.removedReplicas.histories(check.arc())));
         return true;
       }
     }

@@ -235,14 +235,7 @@ public final class SenderVerification {
     } else if (fence.isPresent()
         && !group.replica.isInstalling()
         && fence.get().mayLack(group.replica.lastApplied())) {
-      LOG.warn(
-          "Setting aside the local replica of {}: it may have writes that the other replicas have"
-              + " lost, as reported by {}. 'kringle status' says how to get its data",
-          group,
-          report.by());
-      // The arcs that were split off meanwhile may need this node's vote.
-      node.doubts.cast(group.replica.range());
-      group.setAside(fence.get().generation());
+      group.setAsideLostWrites(fence.get().generation());
     } else if (fence.isPresent()) {
       LOG.warn(
           "Discarding the local replica of {}: its key range was recovered from another replica"
@@ -255,9 +248,12 @@ public final class SenderVerification {
       }
       group.discard(splits, fence.get().generation());
     } else if (successor.isPresent()) {
-      node.replicas.merged(successor.get(), group.replica.arc, splits);
+      node.replicas.merged(successor.get(), group.replica.arc, splits, about.histories());
+    } else if (report.excludes(group.replica) && about.message() instanceof MemberMessage.Removed) {
+      group.leave(splits, report.generation(), about.histories());
     } else if (report.excludes(group.replica)) {
-      group.discard(splits, report.generation());
+      // The reply has the group's history, without which nothing is deleted.
+      staleReplicas.checkAt(report.by(), group.replica);
     } else {
       confirmed.put(
           group.replica.arc,

@@ -62,6 +62,14 @@ public final class StaleReplicaCheck {
     check(group, SHORT_INTERVAL);
   }
 
+  /** Asks one node whether a replica is still a member. */
+  void checkAt(Peer member, Replica replica) {
+    node.send(
+        member,
+        new MemberMessage.StaleCheck(
+            replica.arc, replica.generation(), replica.term(), Optional.empty()));
+  }
+
   /** Schedules queries for the arc that now covers an id of an ended arc. */
   void findArcOf(Id id, RaftGroup late) {
     gaps.put(late.replica.arc, id);

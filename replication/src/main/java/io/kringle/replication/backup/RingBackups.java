@@ -152,8 +152,8 @@ public record RingBackups(OperationClient client, SetAsideReplicas kept) impleme
   }
 
   @Override
-  public Map<Long, Arc> setAside() {
-    return kept.ranges();
+  public Map<Long, SetAside> setAside() {
+    return kept.list();
   }
 
   @Override

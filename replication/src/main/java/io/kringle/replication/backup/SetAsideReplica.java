@@ -11,7 +11,19 @@ import java.util.Optional;
  * @param pages the number of pages so far
  * @param last the key of the last row that was moved into a page
  * @param isComplete whether all rows have been moved
+ * @param hasGaps whether damage to the disk has taken any of its rows
  */
 public record SetAsideReplica(
-    Arc range, BackupMessage.Content header, long pages, Optional<String> last, boolean isComplete)
-    implements Message {}
+    Arc range,
+    BackupMessage.Content header,
+    long pages,
+    Optional<String> last,
+    boolean isComplete,
+    boolean hasGaps)
+    implements Message {
+
+  /** Returns this description after the loss of rows. */
+  public SetAsideReplica withGaps() {
+    return new SetAsideReplica(range, header, pages, last, isComplete, true);
+  }
+}

@@ -4,6 +4,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Backups;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
@@ -55,7 +56,7 @@ public final class SetAsideReplicas {
       return;
     }
     long number = node.world.random().nextLong();
-    SetAsideReplica replica = new SetAsideReplica(range, header, 0, Optional.empty(), false);
+    SetAsideReplica replica = new SetAsideReplica(range, header, 0, Optional.empty(), false, false);
     batch.putMeta(number, Bytes.of(node.codec.encode(replica)));
     restore(number, replica);
   }
@@ -70,10 +71,12 @@ public final class SetAsideReplicas {
       batch.removeRecords(before.range());
     }
     List<BackupMessage.Row> rows = new ArrayList<>();
+    boolean isDamaged = false;
     for (ArcStorage.StoredRecord each : chunk) {
       Optional<Stored> value = RecordChecksum.open(node.codec, each.record());
       if (value.isEmpty()) {
         node.counters.damaged++;
+        isDamaged = true;
       } else if (!StorageKeys.isDisposable(each.id(), each.key())) {
         rows.addAll(BackupRows.of(last, each, value.get()));
         last = Optional.of(new ArcStorage.RecordKey(each.id(), each.key()));
@@ -87,7 +90,8 @@ public final class SetAsideReplicas {
             before.header(),
             before.pages() + 1,
             last.map(ArcStorage.RecordKey::key),
-            chunk.isEmpty());
+            chunk.isEmpty(),
+            before.hasGaps() || isDamaged);
     batch.putLog(number, after.pages(), Bytes.of(node.codec.encode(before.header().with(rows))));
     batch.putMeta(number, Bytes.of(node.codec.encode(after)));
     // After a failed write, the storage accepts no further batch until the node restarts.
@@ -106,11 +110,13 @@ public final class SetAsideReplicas {
         .anyMatch(each -> !each.isComplete() && each.range().overlaps(range));
   }
 
-  /** Returns the range of each replica, by number. */
-  public Map<Long, Arc> ranges() {
-    Map<Long, Arc> ranges = new TreeMap<>();
-    byNumber.forEach((number, replica) -> ranges.put(number, replica.range()));
-    return ranges;
+  /** Describes each replica, by number. */
+  public Map<Long, Backups.SetAside> list() {
+    Map<Long, Backups.SetAside> all = new TreeMap<>();
+    byNumber.forEach(
+        (number, replica) ->
+            all.put(number, new Backups.SetAside(replica.range(), replica.hasGaps())));
+    return all;
   }
 
   /**

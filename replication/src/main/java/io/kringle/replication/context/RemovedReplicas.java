@@ -2,6 +2,7 @@ package io.kringle.replication.context;
 
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage.Batch;
+import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RemovedReplica;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
  * Remembers the replicas that this node has deleted, each with the Raft configuration that removed
@@ -41,14 +43,27 @@ public final class RemovedReplicas {
    *
    * @param generation of a committed configuration that excludes this node
    */
-  public void add(long arc, long term, long generation, Batch batch) {
-    add(arc, new RemovedReplica(generation, term, ++latest, Optional.empty(), List.of()), batch);
+  public void add(
+      long arc, long term, long generation, Optional<CommittedTerms> history, Batch batch) {
+    add(
+        arc,
+        new RemovedReplica(generation, term, ++latest, Optional.empty(), List.of(), history),
+        batch);
   }
 
   /** Records that an arc, with these past splits, ended in a merge. */
-  public void add(long arc, long term, PastMerge merge, List<PastSplit> splits, Batch batch) {
+  public void add(
+      long arc,
+      long term,
+      PastMerge merge,
+      List<PastSplit> splits,
+      Optional<CommittedTerms> history,
+      Batch batch) {
     long generation = merge.whole().generation();
-    add(arc, new RemovedReplica(generation, term, ++latest, Optional.of(merge), splits), batch);
+    add(
+        arc,
+        new RemovedReplica(generation, term, ++latest, Optional.of(merge), splits, history),
+        batch);
   }
 
   private void add(long arc, RemovedReplica removed, Batch batch) {
@@ -72,6 +87,15 @@ public final class RemovedReplicas {
 
   public Optional<RemovedReplica> find(long arc) {
     return Optional.ofNullable(byArc.get(arc));
+  }
+
+  /** Returns what the deleted replicas of these arcs had committed. */
+  public List<CommittedTerms> histories(long... arcs) {
+    return LongStream.of(arcs)
+        .distinct()
+        .boxed()
+        .flatMap(arc -> find(arc).flatMap(RemovedReplica::history).stream())
+        .toList();
   }
 
   /** Returns the removal of a replica, if a node at {@code generation} has missed it. */

@@ -8,6 +8,7 @@ import io.kringle.replication.StorageSpace;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.replication.messages.stored.Entry;
@@ -88,7 +89,9 @@ public final class ReplicationContext extends RequestContext {
     /** Starts a replica whose metadata is stored, or about to be; it may campaign immediately. */
     void begin(long arc, ArcMeta meta, boolean campaigns);
 
-    /** Whether no replica other than {@code but} overlaps the arc. */
+    /**
+     * Whether no replica other than {@code but} overlaps the arc, nor one that is being set aside.
+     */
     boolean isFree(Arc arc, long but);
 
     /**
@@ -104,7 +107,7 @@ public final class ReplicationContext extends RequestContext {
     void resume(long arc, RecoveryFence fence);
 
     /** Handles the news that {@code arc}, with these past splits, was merged. */
-    void merged(PastMerge merge, long arc, List<PastSplit> splits);
+    void merged(PastMerge merge, long arc, List<PastSplit> splits, List<CommittedTerms> histories);
 
     /** Unregisters a replica that was deleted from storage. */
     void forget(long arc);

@@ -2,6 +2,7 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Ranges;
 import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
@@ -23,13 +24,25 @@ public sealed interface MemberMessage extends ReplicationMessage {
     }
   }
 
-  /** Reports a committed generation without the receiver, or the merge that ended the arc. */
+  /**
+   * Reports a committed generation without the receiver, or the merge that ended the arc.
+   *
+   * @param histories of this arc, and of the other one in the merge, as far as the sender knows
+   *     them
+   */
   record Removed(
-      long arc, long generation, long term, List<PastSplit> splits, Optional<PastMerge> merge)
+      long arc,
+      long generation,
+      long term,
+      List<PastSplit> splits,
+      Optional<PastMerge> merge,
+      List<CommittedTerms> histories)
       implements MemberMessage {
     public Removed {
       FieldRanges.sameLineage(generation, term);
       splits = FieldRanges.splits(generation, term, splits);
+      Ranges.atMost("the number of histories", 2, histories.size());
+      histories = List.copyOf(histories);
     }
   }
 

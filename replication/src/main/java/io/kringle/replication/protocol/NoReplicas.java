@@ -5,6 +5,7 @@ import io.kringle.replication.arcs.RaftGroups;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.context.RequestContext;
 import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Merging;
 import io.kringle.replication.messages.stored.PastMerge;
@@ -69,7 +70,8 @@ final class NoReplicas implements Supplier<OperationServer> {
     }
 
     @Override
-    public void merged(PastMerge merge, long arc, List<PastSplit> splits) {
+    public void merged(
+        PastMerge merge, long arc, List<PastSplit> splits, List<CommittedTerms> histories) {
       throw noReplica();
     }
 

@@ -4,6 +4,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Merging;
 import io.kringle.replication.messages.stored.PastMerge;
@@ -31,8 +32,9 @@ record ReplicaRegistry(Replication replication) implements ReplicationContext.Re
 
   @Override
   public boolean isFree(Arc arc, long but) {
-    return replication.groups.all().stream()
-        .allMatch(group -> group.replica.arc == but || !group.replica.range().overlaps(arc));
+    return !isSettingAside(arc)
+        && replication.groups.all().stream()
+            .allMatch(group -> group.replica.arc == but || !group.replica.range().overlaps(arc));
   }
 
   @Override
@@ -58,8 +60,9 @@ record ReplicaRegistry(Replication replication) implements ReplicationContext.Re
   }
 
   @Override
-  public void merged(PastMerge merge, long arc, List<PastSplit> splits) {
-    replication.merges.learn(merge, arc, splits);
+  public void merged(
+      PastMerge merge, long arc, List<PastSplit> splits, List<CommittedTerms> histories) {
+    replication.merges.learn(merge, arc, splits, histories);
   }
 
   @Override
@@ -89,6 +92,6 @@ record ReplicaRegistry(Replication replication) implements ReplicationContext.Re
 
   @Override
   public boolean hasSetAside() {
-    return !replication.subjects.setAside().ranges().isEmpty();
+    return !replication.subjects.setAside().list().isEmpty();
   }
 }

@@ -26,6 +26,7 @@ import io.kringle.replication.messages.stored.AppliedEntries;
 import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Attachment;
+import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.DiskReport;
 import io.kringle.replication.messages.stored.DiskState;
@@ -60,7 +61,7 @@ import io.kringle.spi.RestorePlan;
 
 /**
  * Assigns the numbers that identify replication's message types on the wire: 100 to 199, 300 to
- * 349, 459 to 461, and 500 to 549. It lists those of Raft, of requests and of the stored formats;
+ * 349, 459 to 462, and 500 to 549. It lists those of Raft, of requests and of the stored formats;
  * each subject adds its own. The ring registers {@code Peer} and {@code Endpoint}.
  */
 public final class ReplicationWireNumbers {
@@ -238,6 +239,7 @@ public final class ReplicationWireNumbers {
         .add(548, AppliedEntries.Position.class)
         .addCarried(149, UnreadableRanges.class)
         .add(343, UnreadableRanges.Range.class)
-        .add(461, TermStart.class);
+        .add(461, TermStart.class)
+        .add(462, CommittedTerms.class);
   }
 }

@@ -194,7 +194,7 @@ public final class Salvage {
       unreadable += content.isEmpty() ? 1 : 0;
       target.accept(batch -> batch.putLog(number, index, content.orElse(empty)));
     }
-    putMeta(number, replica);
+    putMeta(number, unreadable > 0 ? replica.withGaps() : replica);
     if (unreadable > 0) {
       LOG.error(
           "{} of the {} pages of the set-aside replica of {} are unreadable: a backup of it will"

@@ -13,6 +13,7 @@ import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.AppliedEntries;
 import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.RecoveryFence;
@@ -279,7 +280,14 @@ public final class Replica implements Journal.Writer {
         && !committed.includes(peer)
         && !configuration().includes(peer)) {
       node.send(
-          peer, new Removed(arc, committed.generation(), term(), splits.all(), Optional.empty()));
+          peer,
+          new Removed(
+              arc,
+              committed.generation(),
+              term(),
+              splits.all(),
+              Optional.empty(),
+              history().stream().toList()));
     }
   }
 
@@ -341,13 +349,33 @@ public final class Replica implements Journal.Writer {
 
   /** Like {@link #divergesAt}, for the last committed entry that a snapshot would replace. */
   boolean divergesFrom(SnapshotMessage.InstallSnapshot offer) {
-    long last = everCommitted();
-    if (offer.index() <= last) {
-      return divergesAt(offer.index(), offer.indexTerm());
+    return divergesFrom(offer.index(), offer.indexTerm(), offer.terms());
+  }
+
+  /** Like {@link #divergesAt}, for what other replicas have committed, of any arc or lineage. */
+  public boolean divergesFrom(List<CommittedTerms> histories) {
+    for (CommittedTerms other : histories) {
+      TermStart.termAt(other.last(), other.starts())
+          .filter(last -> other.arc() == arc && RecoveryFence.isSameLineage(last, term))
+          .ifPresent(last -> divergesFrom(other.last(), last, other.starts()));
     }
-    return TermStart.termAt(last, offer.terms())
-        .map(ofLeader -> divergesAt(last, ofLeader))
-        .orElse(hasDiverged);
+    return hasDiverged;
+  }
+
+  /** Compares the last index that is committed both here and in a log with this end. */
+  private boolean divergesFrom(long index, long indexTerm, List<TermStart> starts) {
+    long last = everCommitted();
+    if (index <= last) {
+      return divergesAt(index, indexTerm);
+    }
+    return TermStart.termAt(last, starts).map(other -> divergesAt(last, other)).orElse(hasDiverged);
+  }
+
+  /** Returns the terms of the committed entries, unless those are unknown or not the arc's. */
+  public Optional<CommittedTerms> history() {
+    return hasDiverged || commit == 0
+        ? Optional.empty()
+        : Optional.of(new CommittedTerms(arc, commit, log.termsUpTo(commit)));
   }
 
   /** Keeps this replica from taking entries and from leading, until it is replaced. */

@@ -195,7 +195,8 @@ class ConfigurationLookupTest {
         REMOVED.id(),
         new ClientMessage.ConfigurationReply(
             REMOVED, ARC, 5, before, before, List.of(), !isFellowLed));
-    MemberMessage.Removed word = new MemberMessage.Removed(ARC, 9, 7, List.of(), Optional.empty());
+    MemberMessage.Removed word =
+        new MemberMessage.Removed(ARC, 9, 7, List.of(), Optional.empty(), List.of());
     return lookUp(new MessageChecks(late(), ADDED, word, true));
   }
 
@@ -216,7 +217,8 @@ class ConfigurationLookupTest {
             Id.ZERO, Id.ZERO, 9, List.of(SELF, GONE, ADDED), List.of(REMOVED), Optional.empty());
     answers.put(ADDED.id(), vouched(ADDED, 7, now, now));
     answers.put(REMOVED.id(), vouched(REMOVED, 7, now, now));
-    MemberMessage.Removed word = new MemberMessage.Removed(ARC, 9, 7, List.of(), Optional.empty());
+    MemberMessage.Removed word =
+        new MemberMessage.Removed(ARC, 9, 7, List.of(), Optional.empty(), List.of());
     // The known member is not among the nodes that may answer for the owner.
     fixture.ring.see(List.of(SELF, peer(2), peer(3), peer(14), peer(15), ADDED), List.of());
 
@@ -240,7 +242,7 @@ class ConfigurationLookupTest {
             REMOVED, ARC, 5, before, before, List.of(), !isFellowLed));
     MemberMessage.Removed word =
         new MemberMessage.Removed(
-            ARC, 9, 7, List.of(), Optional.of(PastMerge.into(ARC, successor, 7, now)));
+            ARC, 9, 7, List.of(), Optional.of(PastMerge.into(ARC, successor, 7, now)), List.of());
     return lookUp(new MessageChecks(late(), peer(2), word, isInQuestion));
   }
 

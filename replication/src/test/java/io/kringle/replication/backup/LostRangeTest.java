@@ -8,6 +8,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
+import io.kringle.replication.Backups;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.Operator;
@@ -52,8 +53,8 @@ final class LostRangeTest {
     loseAndDeclareEmpty();
     lost.restart();
     cluster.run(Duration.ofSeconds(15));
-    Map<Long, Arc> aside = lost.replication.backups().setAside();
-    assertThat(aside.values()).containsExactly(range);
+    Map<Long, Backups.SetAside> aside = lost.replication.backups().setAside();
+    assertThat(aside.values()).containsExactly(new Backups.SetAside(range, false));
     return aside.keySet().iterator().next();
   }
 

@@ -28,7 +28,12 @@ enum Forgery {
     @Override
     ReplicationMessage of(RaftGroup group, Peer from) {
       return new MemberMessage.Removed(
-          group.replica.arc, Integer.MAX_VALUE, group.replica.term(), List.of(), Optional.empty());
+          group.replica.arc,
+          Integer.MAX_VALUE,
+          group.replica.term(),
+          List.of(),
+          Optional.empty(),
+          List.of());
     }
   },
   REMOVED_BY_THE_LAST_GENERATION {
@@ -39,7 +44,8 @@ enum Forgery {
           SenderVerificationTest.LAST_OF_LINEAGE,
           SenderVerificationTest.LAST_OF_LINEAGE,
           List.of(),
-          Optional.empty());
+          Optional.empty(),
+          List.of());
     }
   },
   RECOVERED {

@@ -242,18 +242,7 @@ class OutdatedDiskTest {
   @ParameterizedTest(name = "after {0} later writes")
   @ValueSource(ints = {1, 4 * LOG_ENTRIES})
   void writesThatAnUnnoticedOldCopyLostAreReportedAndSetAside(int later) {
-    Disk copy = copyFromBeforeWhatTwoAcknowledged();
-    Cluster.Node witness = cluster.node(0);
-    witness.kill();
-    cluster.node(1).kill();
-    cluster.forgetDecisions();
-    cluster.node(1).disk = copy;
-    cluster.node(1).restart();
-    cluster.node(2).restart();
-    cluster.run(Duration.ofSeconds(10));
-    for (int i = 0; i < later * KEYS; i++) {
-      assertThat(cluster.node(2).put("key " + i % KEYS, "third").isOk()).isTrue();
-    }
+    Cluster.Node witness = loseWritesUnnoticed(later);
 
     cluster.forgetDecisions();
     witness.restart();
@@ -262,6 +251,92 @@ class OutdatedDiskTest {
 
     assertThat(cluster.all()).anyMatch(node -> node.replication.arcsWithPossibleLoss() > 0);
     assertAllHave("third");
+    assertHasSetAsideLostWrites(witness);
+  }
+
+  @Test
+  void nodeThatWasRemovedMeanwhileSetsLostWritesAside() {
+    Cluster.Node witness = loseWritesUnnoticed(2);
+    List<Long> arcs = witness.groups().stream().map(group -> group.replica.arc).toList();
+    cluster.grow(4);
+    assertThat(cluster.run(() -> isRemovedFromAll(witness, arcs), LONG.multipliedBy(10))).isTrue();
+
+    cluster.forgetDecisions();
+    witness.restart();
+    cluster.run(Duration.ofSeconds(20));
+
+    assertHasSetAsideLostWrites(witness);
+  }
+
+  @Test
+  void nodeWhoseArcsWereMergedMeanwhileSetsLostWritesAside() {
+    Cluster.Node witness = loseWritesUnnoticed(2);
+    cluster.grow(4);
+    awaitReplacement(witness);
+
+    cluster.forgetDecisions();
+    witness.restart();
+    cluster.run(Duration.ofSeconds(20));
+    settle();
+
+    assertHasSetAsideLostWrites(witness);
+  }
+
+  @Test
+  void nodeThatWasReplacedSetsNothingAsideIfNoWriteWasLost() {
+    grow(3);
+    Cluster.Node absent = cluster.node(0);
+    absent.kill();
+    cluster.node(1).kill();
+    cluster.node(1).restart();
+    cluster.grow(4);
+    awaitReplacement(absent);
+
+    absent.restart();
+    cluster.run(Duration.ofSeconds(20));
+    settle();
+
+    assertThat(absent.replication.backups().setAside()).isEmpty();
+    assertThat(outdated()).isZero();
+    assertAllHave("first");
+  }
+
+  private boolean isRemovedFromAll(Cluster.Node node, List<Long> arcs) {
+    return cluster.leaders().stream()
+            .map(group -> group.replica)
+            .filter(
+                replica ->
+                    arcs.contains(replica.arc)
+                        && !replica.configurations.applied().includes(node.peer))
+            .count()
+        == arcs.size();
+  }
+
+  private void awaitReplacement(Cluster.Node absent) {
+    cluster.run(Duration.ofMinutes(10));
+    settle();
+    assertThat(cluster.leaders())
+        .hasSize(cluster.live().size())
+        .noneMatch(group -> group.replica.configuration().includes(absent.peer));
+  }
+
+  /** Returns the only node that still has the writes, and which is down. */
+  private Cluster.Node loseWritesUnnoticed(int laterWritesPerKey) {
+    Disk copy = copyFromBeforeWhatTwoAcknowledged();
+    cluster.node(0).kill();
+    cluster.node(1).kill();
+    cluster.forgetDecisions();
+    cluster.node(1).disk = copy;
+    cluster.node(1).restart();
+    cluster.node(2).restart();
+    cluster.run(Duration.ofSeconds(10));
+    for (int i = 0; i < laterWritesPerKey * KEYS; i++) {
+      assertThat(cluster.node(2).put("key " + i % KEYS, "third").isOk()).isTrue();
+    }
+    return cluster.node(0);
+  }
+
+  private static void assertHasSetAsideLostWrites(Cluster.Node witness) {
     Backups backups = witness.replication.backups();
     assertThat(backups.setAside().keySet().stream().flatMap(number -> firstRows(witness, number)))
         .hasSize(KEYS)

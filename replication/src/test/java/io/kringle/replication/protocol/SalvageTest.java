@@ -109,13 +109,16 @@ final class SalvageTest {
   @Test
   void keepsTheReadablePagesOfAReplicaThatWasSetAside() {
     SetAsideReplica kept =
-        new SetAsideReplica(Arc.CIRCLE, page(0), ENTRIES, Optional.empty(), true);
+        new SetAsideReplica(Arc.CIRCLE, page(0), ENTRIES, Optional.empty(), true, false);
 
     assertThat(copy(kept, 2)).isTrue();
 
     assertThat(copiedLog())
         .map(each -> codec.decode(each.entry().array()))
         .containsExactly(page(1), page(0), page(1));
-    assertThat(target.metas()).map(ArcStorage.Meta::arc).contains(ARC);
+    assertThat(target.metas())
+        .filteredOn(each -> each.arc() == ARC)
+        .map(each -> codec.decode(each.meta().array()))
+        .containsExactly(kept.withGaps());
   }
 }

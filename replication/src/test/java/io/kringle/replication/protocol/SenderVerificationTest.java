@@ -184,7 +184,7 @@ final class SenderVerificationTest {
     assertThatThrownBy(
             () ->
                 new MemberMessage.Removed(
-                    1, half.generation(), 7, List.of(split), Optional.empty()))
+                    1, half.generation(), 7, List.of(split), Optional.empty(), List.of()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("term in which a key range was split");
   }

@@ -9,6 +9,7 @@ import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.context.RequestContext;
 import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Merging;
@@ -217,7 +218,8 @@ public final class ReplicaFixture
   public void resume(long arc, RecoveryFence fence) {}
 
   @Override
-  public void merged(PastMerge merge, long arc, List<PastSplit> splits) {}
+  public void merged(
+      PastMerge merge, long arc, List<PastSplit> splits, List<CommittedTerms> histories) {}
 
   @Override
   public void failed() {

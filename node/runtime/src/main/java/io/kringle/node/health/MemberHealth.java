@@ -7,13 +7,13 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.Layers;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
+import io.kringle.replication.Backups;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.protocol.Replication;
-import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
@@ -135,7 +135,7 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     replication
         .backups()
         .setAside()
-        .forEach((number, range) -> report.action(Finding.DATA_SET_ASIDE, setAside(number, range)));
+        .forEach((number, kept) -> report.action(Finding.DATA_SET_ASIDE, setAside(number, kept)));
     if (replication.arcsWithPossibleLoss() > 0) {
       report.action(Finding.POSSIBLE_LOSS, POSSIBLE_LOSS);
     }
@@ -245,12 +245,18 @@ public final class MemberHealth extends HealthCheck implements RingListener {
             member.isBarred() ? " and " + UnavailableArc.BARRED : "");
   }
 
-  private static String setAside(long number, Arc range) {
+  private static String setAside(long number, Backups.SetAside kept) {
     return ("this node has set aside its data of %s to %s, because that range has continued"
             + " without it, and may lack some of its writes:"
             + " on this node, save it with 'kringle backup FILE --set-aside %3$016x', and"
-            + " delete it with 'kringle arc discard %3$016x'")
-        .formatted(range.from().brief(), range.to().brief(), number);
+            + " delete it with 'kringle arc discard %3$016x'%4$s")
+        .formatted(
+            kept.range().from().brief(),
+            kept.range().to().brief(),
+            number,
+            kept.hasGaps()
+                ? ". Some of that data was unreadable, and is missing in the backup"
+                : "");
   }
 
   /**

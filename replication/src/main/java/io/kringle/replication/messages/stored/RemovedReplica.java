@@ -12,9 +12,15 @@ import java.util.Optional;
  * @param number orders the removals of this node
  * @param merge the merge that ended the arc; empty if the arc continued without this node
  * @param splits the arc's past splits when it ended
+ * @param history empty if the replica had diverged, or had no log
  */
 public record RemovedReplica(
-    long generation, long term, long number, Optional<PastMerge> merge, List<PastSplit> splits)
+    long generation,
+    long term,
+    long number,
+    Optional<PastMerge> merge,
+    List<PastSplit> splits,
+    Optional<CommittedTerms> history)
     implements Message {
   public RemovedReplica {
     splits = List.copyOf(splits);
