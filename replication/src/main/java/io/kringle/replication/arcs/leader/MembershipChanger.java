@@ -310,7 +310,8 @@ public final class MembershipChanger implements Leadership.Placement {
   /**
    * Transfers leadership to the arc's owner, unless that would trade a fast disk for a slow one, or
    * the owner is still warming up. A leader with a slow disk transfers it to any member that keeps
-   * up; one that should not be a member, or is out of space, to any ready member.
+   * up, even to a cold one; one that should not be a member, or is out of space, to any ready
+   * member.
    */
   private void handOver(Configuration now, List<Peer> desired) {
     Peer owner = desired.get(0);
@@ -323,7 +324,8 @@ public final class MembershipChanger implements Leadership.Placement {
     List<Peer> ready = desired.stream().filter(peer -> isReady(now, peer)).toList();
     Predicate<Peer> isBest =
         peer -> keepsUp(peer) && !isCold(peer) && (mustYield || isSlow || peer.equals(owner));
-    Predicate<Peer> isSecondBest = peer -> mustYield || (isSlow && peer.equals(owner));
+    Predicate<Peer> isSecondBest =
+        peer -> mustYield || (isSlow && (keepsUp(peer) || peer.equals(owner)));
     Stream.concat(ready.stream().filter(isBest), ready.stream().filter(isSecondBest))
         .findFirst()
         .ifPresent(this::handOver);
