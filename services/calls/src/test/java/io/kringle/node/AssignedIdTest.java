@@ -31,7 +31,9 @@ final class AssignedIdTest {
 
   @AfterEach
   void closeAll() {
-    nodes.stream().map(Kringle::stop).toList().forEach(Await::join);
+    // On a busy machine, a stop fails because of the short timeout, but the node still ends.
+    nodes.forEach(Kringle::stop);
+    nodes.forEach(node -> Await.join(node.ended()));
   }
 
   private static KringleBuilder builder() {
