@@ -115,6 +115,8 @@ class Marks:
         await_true(send_and_check, f'a {" or ".join(paths)} path')
         self.mark(f'{sender.path_to(receiver)} after the first message', time.monotonic() - began, 2)
         sender.call('send', receiver.id, 'end')
+        # The response follows the printed messages in the receiver's pipe, so they are read too.
+        receiver.call('paths')
         received = [text for _, text in receiver.host.received[f'{sender.id}>{receiver.id}']]
         check(received == [*sent, 'end'], f'sent {len(sent) + 1} messages during the upgrade, but received {received}')
 
