@@ -45,9 +45,7 @@ final class NodeCheck {
   }
 
   private static KringleBuilder builder() {
-    return Kringle.builder()
-        .set("stop-timeout", "1s")
-        .beforeJoin(node -> echo(node).handle((order, call) -> order));
+    return Kringle.builder().beforeJoin(node -> echo(node).handle((order, call) -> order));
   }
 
   private static KringleService<Order, Order> echo(Kringle node) {

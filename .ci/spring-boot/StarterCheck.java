@@ -79,7 +79,7 @@ final class StarterCheck {
         "--server.servlet.session.cookie.name=SHOP",
         "--server.servlet.session.cookie.same-site=strict",
         "--kringle.client=" + !seeds.isEmpty(),
-        "--kringle.stop-timeout=PT1S",
+        "--kringle.stop-timeout=PT10S",
         "--kringle.store.timeout=1m",
         "--kringle.seeds=" + seeds);
   }

@@ -38,7 +38,6 @@ class UnreachableNodeTest {
         .advertise(nowhere)
         .data(data)
         .seeds(seed.endpoint())
-        .set("stop-timeout", "500ms")
         .set("nat.when-unreachable", policy);
   }
 
@@ -57,11 +56,9 @@ class UnreachableNodeTest {
 
   @Test
   void aNodeWithReplicasNeverBecomesAClientButMayStayAMember() {
-    try (Kringle seed =
-        Kringle.builder().listen("127.0.0.1:0").set("stop-timeout", "500ms").startAndWait()) {
+    try (Kringle seed = Kringle.builder().listen("127.0.0.1:0").startAndWait()) {
       Kringle.builder()
           .listen("127.0.0.1:0")
-          .set("stop-timeout", "500ms")
           .data(data)
           .seeds(seed.endpoint())
           .startAndWait()

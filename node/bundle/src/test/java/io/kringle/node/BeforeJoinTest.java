@@ -32,7 +32,6 @@ final class BeforeJoinTest {
             Kringle.builder()
                 .seeds(first.endpoint())
                 .replicas(1)
-                .set("stop-timeout", "1s")
                 .beforeJoin(
                     node -> {
                       assertThat(Await.join(first.members().list(Await.LIMIT)).reports())

@@ -160,7 +160,7 @@ final class EmbeddedNodeTest {
   /** Returns from main with a running node, which a daemon thread uses and closes afterwards. */
   static final class Host {
     public static void main(String[] arguments) {
-      Kringle node = Kringle.builder().set("stop-timeout", "1s").startAndWait();
+      Kringle node = Kringle.builder().set("stop-timeout", "4s").startAndWait();
       Kringle.builder()
           .listen(node.endpoint())
           .start()

@@ -467,7 +467,7 @@ class KringleTest {
 
   @Test
   void closeFailsPendingAndLaterCalls() {
-    Kringle node = start(Kringle.builder().set("stop-timeout", "1s"));
+    Kringle node = start(Kringle.builder().set("stop-timeout", "4s"));
     CompletableFuture<Void> started = new CompletableFuture<>();
     node.services()
         .service("never")

@@ -31,13 +31,8 @@ final class AssignedIdTest {
 
   @AfterEach
   void closeAll() {
-    // On a busy machine, a stop fails because of the short timeout, but the node still ends.
     nodes.forEach(Kringle::stop);
     nodes.forEach(node -> Await.join(node.ended()));
-  }
-
-  private static KringleBuilder builder() {
-    return Kringle.builder().set("stop-timeout", "100ms");
   }
 
   private Kringle started(CompletionStage<Kringle> starting) {
@@ -59,7 +54,7 @@ final class AssignedIdTest {
     for (int i = 0; i < 3; i++) {
       CompletableFuture<Boolean> prepared = new CompletableFuture<>();
       early.add(
-          builder()
+          Kringle.builder()
               .seeds(seed)
               .beforeJoin(
                   node -> {
@@ -69,7 +64,7 @@ final class AssignedIdTest {
               .start());
       Await.join(prepared);
     }
-    Kringle first = started(builder().listen(seed).start());
+    Kringle first = started(Kringle.builder().listen(seed).start());
 
     for (Kringle node : early.stream().map(this::started).toList()) {
       assertThat(first.services().askId(node.id(), "echo", new byte[3], Await.LIMIT).await())
@@ -83,7 +78,12 @@ final class AssignedIdTest {
     List<String> seeds = FreeAddresses.of(3);
     seeds.stream()
         .map(
-            at -> builder().listen(at).seeds(seeds.toArray(String[]::new)).set("expect", 3).start())
+            at ->
+                Kringle.builder()
+                    .listen(at)
+                    .seeds(seeds.toArray(String[]::new))
+                    .set("expect", 3)
+                    .start())
         .toList()
         .forEach(this::started);
 
@@ -92,8 +92,8 @@ final class AssignedIdTest {
 
   @Test
   void anIdLastsUntilItsNodeLeaves() throws IOException {
-    Kringle first = started(builder().replicas(1).start());
-    KringleBuilder second = builder().replicas(1).data(data).seeds(first.endpoint());
+    Kringle first = started(Kringle.builder().replicas(1).start());
+    KringleBuilder second = Kringle.builder().replicas(1).data(data).seeds(first.endpoint());
     Kringle before = started(second.start());
     assertEven(nodes);
     assertThat(EvenIds.haveSameKey(Id.ofHex(before.id()), NodeKeyFile.readOrCreate(data).id()))
@@ -106,7 +106,7 @@ final class AssignedIdTest {
     // The stop does not wait until the other node has heard of it.
     Await.await().until(() -> first.members().list().await().members().size() == 1);
     Files.delete(data.resolve("left.txt"));
-    started(builder().replicas(1).seeds(first.endpoint()).start());
+    started(Kringle.builder().replicas(1).seeds(first.endpoint()).start());
     Id again = Id.ofHex(started(second.start()).id());
     assertThat(again.distanceTo(Id.ofHex(before.id())).fraction()).isBetween(0.24, 0.26);
   }

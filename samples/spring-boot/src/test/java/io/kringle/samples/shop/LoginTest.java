@@ -107,7 +107,6 @@ final class LoginTest {
         "--logging.level.root=error",
         "--kringle.client=false",
         "--kringle.store.timeout=1m",
-        "--kringle.stop-timeout=1s",
         "--kringle.seeds=" + seed.endpoint());
   }
 
