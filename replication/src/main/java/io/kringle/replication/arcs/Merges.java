@@ -93,8 +93,7 @@ public final class Merges {
    *
    * <p>After further splits and merges, a very stale replica may have ids outside the merged arc.
    * It ends only when all its ids are accounted for, as any arc that has them now may need this
-   * node's vote. A replica whose committed entries contradict the {@code histories} is set aside
-   * instead.
+   * node's vote. It is deleted only if the {@code histories} cover it: see {@link HistoryCheck}.
    */
   public void learn(
       PastMerge merge, long arc, List<PastSplit> splits, List<CommittedTerms> histories) {
@@ -102,12 +101,15 @@ public final class Merges {
     if (left != null && left.replica.isAlive()) {
       left.applier.applyKnown(merge.index(), merge.term());
     }
-    ended(merge).stream()
-        .filter(group -> group.replica.divergesFrom(histories))
-        .forEach(group -> group.setAsideLostWrites(merge.whole().generation()));
+    if (!merge.whole().isValid()) {
+      return;
+    }
+    List<RaftGroup> redundant = new ArrayList<>(ended(merge));
+    redundant.removeIf(
+        group -> !group.historyCheck.permitsDeletion(histories, merge.whole().generation()));
     known.keySet().retainAll(groups.keySet());
     RaftGroup late = groups.get(arc);
-    if (late == null || !merge.whole().isValid()) {
+    if (late == null || !redundant.contains(late)) {
       return;
     }
     List<SkippedArc> successors = successors(late.replica, merge, splits);
@@ -118,7 +120,7 @@ public final class Merges {
       staleReplicas.findArcOf(gap.get(), late);
     } else {
       List<RaftGroup> over =
-          ended(merge).stream()
+          redundant.stream()
               .filter(
                   group -> group.equals(late) || merge.whole().arc().covers(group.replica.range()))
               .toList();

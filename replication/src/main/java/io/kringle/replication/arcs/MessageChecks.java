@@ -47,7 +47,7 @@ record MessageChecks(
         : Optional.empty();
   }
 
-  /** Returns what the sender claims to be committed. A lie can only keep data from deletion. */
+  /** Returns what the sender claims to be committed. It counts only for a confirmed removal. */
   List<CommittedTerms> histories() {
     return message instanceof MemberMessage.Removed removed ? removed.histories() : List.of();
   }

@@ -39,7 +39,7 @@ import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.LongStream;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 
 /**
@@ -63,6 +63,7 @@ public final class RaftGroup implements RoleTransitions {
   public final RecordConsistency consistency;
   public final Availability availability;
   final RecordTally tally;
+  final HistoryCheck historyCheck = new HistoryCheck(this);
   public final MessageDispatcher inbox = new MessageDispatcher();
   public final AbsenceNotices absenceNotices;
   private final ReplicationContext node;
@@ -97,7 +98,14 @@ public final class RaftGroup implements RoleTransitions {
     this.audit = new Audit(replica, consistency, this::audited);
     this.reinstatement = new Reinstatement(replica);
     this.follower = new Follower(replica, this, applier, consistency);
-    this.receiver = new SnapshotReceiver(replica, follower, applier, consistency, repair);
+    this.receiver =
+        new SnapshotReceiver(
+            replica,
+            follower,
+            applier,
+            consistency,
+            repair,
+            () -> setAsideLostWrites(OptionalLong.empty()));
     this.availability = new Availability(this);
     this.tally = new RecordTally(node.world, new Prefetch(node.storage), node.storage::count);
     this.absenceNotices = new AbsenceNotices(this);
@@ -388,20 +396,18 @@ public final class RaftGroup implements RoleTransitions {
 
   /** Removes a replica whose group has continued without it, with this history. */
   void leave(List<PastSplit> passed, long generation, List<CommittedTerms> histories) {
-    if (replica.divergesFrom(histories)) {
-      setAsideLostWrites(generation);
-    } else {
+    if (historyCheck.permitsDeletion(histories, generation)) {
       discard(passed, generation);
     }
   }
 
-  /** Sets aside a replica that may have writes which the other replicas have lost. */
-  void setAsideLostWrites(long generation) {
+  /** Like {@link #setAside}, for a replica that may have writes which the others have lost. */
+  void setAsideLostWrites(OptionalLong generation) {
     LOG.warn(
         "Setting aside the local replica of {}: it may have writes that the other replicas have"
             + " lost. 'kringle status' says how to get its data",
         this);
-    // The arcs that were split off meanwhile may need this node's vote.
+    // The node forgets its promises, and the arcs that now cover the range may need its vote.
     node.doubts.cast(replica.range());
     setAside(generation);
   }
@@ -419,45 +425,45 @@ public final class RaftGroup implements RoleTransitions {
   }
 
   /**
-   * Removes the replica, and keeps its data, which may be the only copy. The end of the log may
-   * have acknowledged writes, so it is applied as far as it leaves the arc as it is.
+   * Removes the replica, and keeps its data, which may be the only copy.
+   *
+   * @param generation of a committed configuration that excludes this node; empty if the node is
+   *     still a member, and gets a new replica
    */
-  void setAside(long generation) {
-    replica.diverged();
-    follow(replica.term(), Optional.empty());
-    long last = replica.commit();
-    while (last < replica.log.last() && !replica.log.entry(last + 1).isChange()) {
-      last++;
+  void setAside(OptionalLong generation) {
+    retire();
+    ArcStorage.Batch batch = node.storage.batch();
+    node.replicas.setAside(replica.arc, batch);
+    node.unreadable.clear(replica.range(), batch);
+    if (generation.isPresent()) {
+      addTombstone(generation.getAsLong(), Optional.empty(), batch);
+    } else {
+      batch.removeMeta(replica.arc);
     }
-    if (!replica.isInstalling()) {
-      applier.commitTo(last);
-    }
-    if (!replica.isRetired()) {
-      ArcStorage.Batch batch = end(generation);
-      node.replicas.setAside(replica.arc, batch);
-      node.unreadable.clear(replica.range(), batch);
-      node.storage.commit(batch, result -> {});
-      node.replicas.forget(replica.arc);
-    }
+    erase(batch);
   }
 
   private void destroy(List<PastSplit> passed, long generation) {
-    ArcStorage.Batch batch = end(generation);
+    retire();
+    ArcStorage.Batch batch = node.storage.batch();
+    addTombstone(generation, replica.history(), batch);
     List<SkippedArc> missed =
         SkippedArc.succeed(List.of(replica), SkippedArc.of(replica, passed), node, batch);
-    node.storage.commit(batch, result -> {});
-    node.replicas.forget(replica.arc);
+    erase(batch);
     missed.forEach(half -> half.begin(node, false));
   }
 
-  /** Retires the replica, and returns a batch that removes all but its records. */
-  private ArcStorage.Batch end(long generation) {
-    retire();
+  private void addTombstone(
+      long generation, Optional<CommittedTerms> history, ArcStorage.Batch batch) {
     node.world.report(replica.event("replica-removed").with("generation", generation));
-    ArcStorage.Batch batch = node.storage.batch();
-    node.removedReplicas.add(replica.arc, replica.term(), generation, replica.history(), batch);
+    node.removedReplicas.add(replica.arc, replica.term(), generation, history, batch);
+  }
+
+  /** Commits the batch that ends the replica, with the removal of its log. */
+  private void erase(ArcStorage.Batch batch) {
     replica.log.erase(batch);
-    return batch;
+    node.storage.commit(batch, result -> {});
+    node.replicas.forget(replica.arc);
   }
 
   public void checkInvariants() {
@@ -475,10 +481,7 @@ public final class RaftGroup implements RoleTransitions {
    * leader appends by itself do not count, so the result for an unused arc is stable.
    */
   public boolean holdsData() {
-    return !replica.node.storage.scan(replica.range(), Optional.empty(), 1).isEmpty()
-        || leader().filter(leader -> !leader.overlay.isEmpty()).isPresent()
-        || LongStream.rangeClosed(replica.applied() + 1, replica.log.last())
-            .anyMatch(index -> replica.log.entry(index) instanceof Entry.Rows);
+    return replica.hasRows() || leader().filter(leader -> !leader.overlay.isEmpty()).isPresent();
   }
 
   @Override

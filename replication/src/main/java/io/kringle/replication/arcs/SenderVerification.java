@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -225,7 +226,7 @@ public final class SenderVerification {
               + " absence, as reported by {}. 'kringle status' says how to get its data",
           group,
           report.by());
-      group.setAside(fence.get().generation());
+      group.setAside(OptionalLong.of(fence.get().generation()));
     } else if (fence.isPresent()
         && fence.get().isOutdatedBy(group.replica.configurations.applied())) {
       group.leadership().ifPresent(lead -> lead.resumeAbove(fence.get().generation()));
@@ -235,7 +236,7 @@ public final class SenderVerification {
     } else if (fence.isPresent()
         && !group.replica.isInstalling()
         && fence.get().mayLack(group.replica.lastApplied())) {
-      group.setAsideLostWrites(fence.get().generation());
+      group.setAsideLostWrites(OptionalLong.of(fence.get().generation()));
     } else if (fence.isPresent()) {
       LOG.warn(
           "Discarding the local replica of {}: its key range was recovered from another replica"

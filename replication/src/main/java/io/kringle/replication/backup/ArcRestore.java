@@ -14,6 +14,7 @@ import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.Receipt;
 import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RestoreMark;
 import io.kringle.replication.messages.stored.RestoreMark.Step;
 import io.kringle.replication.messages.stored.StorageKeys;
@@ -29,7 +30,7 @@ import java.util.function.Supplier;
 
 /**
  * Restores a backup into a key range (arc) at its Raft leader: closes the range to clients, writes
- * rows, and opens it again. It also dismisses the possible loss that a recovery leaves behind.
+ * rows, and opens it again. It also takes the reports and dismissals of a possible loss.
  */
 public final class ArcRestore {
   /** The maximum number of requests whose entries are not applied yet. */
@@ -125,9 +126,24 @@ public final class ArcRestore {
       leader.overlay.reserve(0);
       leader.overlay.mark(marks.withLossDismissed());
     }
-    replyWhenApplied(
-        () -> new BackupMessage.RemainingLoss(replica.range(), replica.marks().possibleLoss()),
-        done);
+    replyWhenApplied(this::remainingLoss, done);
+  }
+
+  /** Resumes the arc if that is due. The leader of the new lineage then answers the retry. */
+  void reportLoss(BackupMessage.ReportLoss request, Consumer<ClientMessage.Reply> done) {
+    if (!isReady(done)) {
+      return;
+    }
+    if (RecoveryFence.isSameLineage(replica.generation(), request.generation())) {
+      leader.leadership.resumeAbove(replica.generation());
+      done.accept(new ClientMessage.Busy());
+    } else {
+      replyWhenApplied(this::remainingLoss, done);
+    }
+  }
+
+  private ClientMessage.Reply remainingLoss() {
+    return new BackupMessage.RemainingLoss(replica.range(), replica.marks().possibleLoss());
   }
 
   /**

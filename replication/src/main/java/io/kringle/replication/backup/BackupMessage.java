@@ -174,7 +174,13 @@ public sealed interface BackupMessage extends ClientMessage {
    */
   record DismissLoss(Id at, long loss) implements BackupMessage, SentOnce {}
 
-  /** The possible loss that {@code range} has after a {@link DismissLoss}; 0: none. */
+  /**
+   * Says that the arc of an id lacks entries that a former member had committed in a generation.
+   * The arc resumes in a new lineage, unless it has left the lineage of that generation already.
+   */
+  record ReportLoss(Id at, long generation) implements BackupMessage, SentOnce {}
+
+  /** The possible loss that {@code range} has after a dismissal or a report; 0: none. */
   record RemainingLoss(Arc range, long loss) implements BackupMessage, Reply {}
 
   /** Rejects a request without effect. */
@@ -197,6 +203,7 @@ public sealed interface BackupMessage extends ClientMessage {
         .addCarried(336, TakeStep.class)
         .addCarried(337, StepTaken.class)
         .addCarried(338, WriteRows.class)
-        .addCarried(339, RowsWritten.class);
+        .addCarried(339, RowsWritten.class)
+        .addCarried(463, ReportLoss.class);
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.replication.backup;
 
 import io.kringle.replication.Reads;
 import io.kringle.replication.backup.BackupMessage.DismissLoss;
+import io.kringle.replication.backup.BackupMessage.ReportLoss;
 import io.kringle.replication.backup.BackupMessage.SnapshotLost;
 import io.kringle.replication.backup.BackupMessage.TakeStep;
 import io.kringle.replication.backup.BackupMessage.WriteRows;
@@ -36,6 +37,11 @@ public final class BackupServer {
         DismissLoss::at,
         BackupLeader.class,
         (here, request, reply) -> here.restore.dismissLoss(request, reply));
+    server.onLeader(
+        ReportLoss.class,
+        ReportLoss::at,
+        BackupLeader.class,
+        (here, request, reply) -> here.restore.reportLoss(request, reply));
     server.on(BackupMessage.ReadPage.class, this::readPage);
     server.onLeader(
         Pause.class, pause -> pause.range().from(), BackupLeader.class, BackupLeader::pause);

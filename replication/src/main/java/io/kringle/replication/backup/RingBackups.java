@@ -151,6 +151,21 @@ public record RingBackups(OperationClient client, SetAsideReplicas kept) impleme
         });
   }
 
+  /** Sends a {@link BackupMessage.ReportLoss} to each arc of a range. */
+  void reportLoss(Arc range, long generation, Consumer<Result<?>> done) {
+    ArcWalk.<Long>over(
+        List.of(range),
+        (rest, visited) ->
+            ask(
+                rest.from(),
+                new BackupMessage.ReportLoss(rest.from(), generation),
+                BackupMessage.RemainingLoss.class,
+                visited,
+                reply ->
+                    visited.accept(Result.ok(new ArcWalk.Piece<>(reply.range(), reply.loss())))),
+        done::accept);
+  }
+
   @Override
   public Map<Long, SetAside> setAside() {
     return kept.list();

@@ -12,6 +12,8 @@ import java.util.Optional;
  * @param last the key of the last row that was moved into a page
  * @param isComplete whether all rows have been moved
  * @param hasGaps whether damage to the disk has taken any of its rows
+ * @param divergedIn the replica's generation if the other replicas have lost entries that it had
+ *     committed; otherwise 0
  */
 public record SetAsideReplica(
     Arc range,
@@ -19,11 +21,12 @@ public record SetAsideReplica(
     long pages,
     Optional<String> last,
     boolean isComplete,
-    boolean hasGaps)
+    boolean hasGaps,
+    long divergedIn)
     implements Message {
 
   /** Returns this description after the loss of rows. */
   public SetAsideReplica withGaps() {
-    return new SetAsideReplica(range, header, pages, last, isComplete, true);
+    return new SetAsideReplica(range, header, pages, last, isComplete, true, divergedIn);
   }
 }

@@ -5,12 +5,14 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Backups;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.RecordRows;
+import io.kringle.replication.requests.OperationClient;
 import io.kringle.ring.Arc;
 import io.kringle.spi.BackupService.Page;
 import java.time.Duration;
@@ -33,32 +35,66 @@ import java.util.function.Consumer;
 public final class SetAsideReplicas {
   private static final int PAGE_BYTES = 128 * 1024;
 
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  private final OperationClient client;
   private final ReplicationContext node;
   private final Map<Long, SetAsideReplica> byNumber = new TreeMap<>();
 
-  public SetAsideReplicas(ReplicationContext node) {
-    this.node = node;
+  public SetAsideReplicas(OperationClient client) {
+    this.client = client;
+    this.node = client.server().node;
   }
 
-  /** Registers a stored description, and moves the remaining rows. */
+  /** Registers a stored description, and continues what a restart may have interrupted. */
   public void restore(long number, SetAsideReplica replica) {
+    update(number, replica);
+    if (replica.divergedIn() != 0) {
+      reportLoss(replica.range(), replica.divergedIn(), Duration.ZERO);
+    }
+  }
+
+  private void update(long number, SetAsideReplica replica) {
     byNumber.put(number, replica);
     if (!replica.isComplete()) {
       node.world.after(Duration.ZERO, () -> movePage(number, replica));
     }
   }
 
-  /** Takes over the records of a replica, in the batch that removes it. */
+  /**
+   * Takes over the records of a replica, in the batch that removes it. That includes the rows at
+   * the end of its log, which may have been acknowledged.
+   */
   public void add(Replica removed, ArcStorage.Batch batch) {
-    Arc range = removed.range();
-    BackupMessage.Content header = BackupSnapshots.header(removed);
-    if (node.storage.scan(range, Optional.empty(), 1).isEmpty()) {
+    if (!removed.hasRows()) {
       return;
     }
+    Arc range = removed.range();
+    removed.writeUnapplied(range, batch);
     long number = node.world.random().nextLong();
-    SetAsideReplica replica = new SetAsideReplica(range, header, 0, Optional.empty(), false, false);
+    SetAsideReplica replica =
+        new SetAsideReplica(
+            range,
+            BackupSnapshots.header(removed),
+            0,
+            Optional.empty(),
+            false,
+            node.unreadable.anyIn(range).isPresent(),
+            removed.integrity() == Integrity.DIVERGED ? removed.generation() : 0);
     batch.putMeta(number, Bytes.of(node.codec.encode(replica)));
     restore(number, replica);
+  }
+
+  /** Tells the leaders of a range of their loss, until all of them have resumed. */
+  private void reportLoss(Arc range, long generation, Duration delay) {
+    Consumer<Result<?>> retryIfFailed =
+        result -> {
+          if (!result.isOk()) {
+            reportLoss(range, generation, RETRY_DELAY);
+          }
+        };
+    node.world.after(
+        delay, () -> new RingBackups(client, this).reportLoss(range, generation, retryIfFailed));
   }
 
   private void movePage(long number, SetAsideReplica before) {
@@ -91,7 +127,8 @@ public final class SetAsideReplicas {
             before.pages() + 1,
             last.map(ArcStorage.RecordKey::key),
             chunk.isEmpty(),
-            before.hasGaps() || isDamaged);
+            before.hasGaps() || isDamaged,
+            before.divergedIn());
     batch.putLog(number, after.pages(), Bytes.of(node.codec.encode(before.header().with(rows))));
     batch.putMeta(number, Bytes.of(node.codec.encode(after)));
     // After a failed write, the storage accepts no further batch until the node restarts.
@@ -99,7 +136,7 @@ public final class SetAsideReplicas {
         batch,
         result -> {
           if (result.isOk()) {
-            restore(number, after);
+            update(number, after);
           }
         });
   }

@@ -116,7 +116,7 @@ public final class AllSubjects {
 
   SetAsideReplicas setAside() {
     if (setAside == null) {
-      setAside = new SetAsideReplicas(client.server().node);
+      setAside = new SetAsideReplicas(client);
     }
     return setAside;
   }

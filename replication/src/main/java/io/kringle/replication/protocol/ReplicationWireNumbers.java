@@ -61,7 +61,7 @@ import io.kringle.spi.RestorePlan;
 
 /**
  * Assigns the numbers that identify replication's message types on the wire: 100 to 199, 300 to
- * 349, 459 to 462, and 500 to 549. It lists those of Raft, of requests and of the stored formats;
+ * 349, 459 to 463, and 500 to 549. It lists those of Raft, of requests and of the stored formats;
  * each subject adds its own. The ring registers {@code Peer} and {@code Endpoint}.
  */
 public final class ReplicationWireNumbers {

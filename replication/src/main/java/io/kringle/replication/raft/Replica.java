@@ -16,6 +16,7 @@ import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.EntryWriter;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.replication.messages.stored.TermStart;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -371,6 +373,20 @@ public final class Replica implements Journal.Writer {
     return TermStart.termAt(last, starts).map(other -> divergesAt(last, other)).orElse(hasDiverged);
   }
 
+  /** Whether a log that is committed up to an index is known to have all writes committed here. */
+  public boolean isCoveredBy(long index, List<TermStart> starts) {
+    long last = Math.min(index, everCommitted());
+    // An arc that waits for a merge still commits the entries of its elections.
+    return last >= log.base()
+        && TermStart.termAt(last, starts).equals(Optional.of(log.termAt(last)))
+        && !hasRowsAfter(last, everCommitted());
+  }
+
+  private boolean hasRowsAfter(long index, long last) {
+    return LongStream.rangeClosed(index + 1, last)
+        .anyMatch(each -> log.entry(each) instanceof Entry.Rows);
+  }
+
   /** Returns the terms of the committed entries, unless those are unknown or not the arc's. */
   public Optional<CommittedTerms> history() {
     return hasDiverged || commit == 0
@@ -412,6 +428,26 @@ public final class Replica implements Journal.Writer {
       return log.base() == 0 ? copied : 0;
     }
     return log.last();
+  }
+
+  /** Whether the replica has records, or an unapplied entry that may write one. */
+  public boolean hasRows() {
+    return !node.storage.scan(range(), Optional.empty(), 1).isEmpty()
+        || hasRowsAfter(applied, log.last());
+  }
+
+  /** Whether the replica has rows for which its log accounts, rather than a snapshot to come. */
+  public boolean hasOwnRows() {
+    return !installing && hasRows();
+  }
+
+  /** Adds the rows of the unapplied entries within a range to a batch that ends this log. */
+  public void writeUnapplied(Arc range, ArcStorage.Batch batch) {
+    for (long index = applied + 1; index <= log.last(); index++) {
+      if (log.entry(index) instanceof Entry.Rows rows) {
+        EntryWriter.write(rows, index, range, node.codec, batch);
+      }
+    }
   }
 
   /** Whether no record follows a chunk of a scan. */

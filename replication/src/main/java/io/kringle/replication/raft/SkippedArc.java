@@ -6,8 +6,6 @@ import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
-import io.kringle.replication.messages.stored.Entry;
-import io.kringle.replication.messages.stored.EntryWriter;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.ring.Arc;
 import java.util.ArrayList;
@@ -95,13 +93,7 @@ public record SkippedArc(long arc, ArcMeta meta) {
   /** Also writes the unapplied rows, because a recovery treats the whole log as committed. */
   private ArcMeta inherit(List<Replica> ended, ArcStorage.Batch batch) {
     List<Replica> sources = ended.stream().filter(each -> each.range().overlaps(range())).toList();
-    for (Replica source : sources) {
-      for (long index = source.applied() + 1; index <= source.log.last(); index++) {
-        if (source.log.entry(index) instanceof Entry.Rows rows) {
-          EntryWriter.write(rows, index, range(), source.node.codec, batch);
-        }
-      }
-    }
+    sources.forEach(source -> source.writeUnapplied(range(), batch));
     return ArcMeta.keepingRecords(
         meta.configuration(),
         meta.term(),

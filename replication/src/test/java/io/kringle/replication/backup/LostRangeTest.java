@@ -8,8 +8,10 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
+import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Backups;
 import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.messages.stored.UnreadableRanges;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.Operator;
 import io.kringle.replication.protocol.Outcomes;
@@ -116,6 +118,25 @@ final class LostRangeTest {
     }
     assertThat(ring.writeAll(Optional.of("key"), pages)).isEqualTo(keys.size());
     assertThat(ring.get(keys.get(0)).value()).contains(Bytes.utf8(keys.get(0)));
+  }
+
+  @Test
+  void gapsOfACorruptTableAreRememberedWhenTheReplicaIsSetAside() {
+    Id unreadable = Id.ofKey(keys.get(0));
+    UnreadableRanges gaps = UnreadableRanges.of(List.of(new Arc(unreadable, unreadable.next())));
+    ArcStorage storage = lost.groups().get(0).replica.node.storage;
+    ArcStorage.Batch batch = storage.batch();
+    batch.putMeta(UnreadableRanges.META_KEY, Bytes.of(Cluster.codec().encode(gaps)));
+    storage.commit(batch, result -> {});
+    cluster.run(Duration.ofMillis(10));
+    loseAndDeclareEmpty();
+
+    lost.restart();
+    cluster.run(Duration.ofSeconds(15));
+
+    assertThat(lost.replication.backups().setAside().values())
+        .as(cluster::describe)
+        .containsExactly(new Backups.SetAside(range, true));
   }
 
   @Test

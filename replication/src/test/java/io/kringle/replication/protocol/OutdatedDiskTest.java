@@ -16,6 +16,7 @@ import io.kringle.replication.backup.BackupMessage;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.stored.StoredState;
+import io.kringle.replication.messages.stored.TermStart;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -264,8 +265,10 @@ class OutdatedDiskTest {
     cluster.forgetDecisions();
     witness.restart();
     cluster.run(Duration.ofSeconds(20));
+    settle();
 
     assertHasSetAsideLostWrites(witness);
+    assertAllKeysHaveResumedOnce();
   }
 
   @Test
@@ -280,6 +283,111 @@ class OutdatedDiskTest {
     settle();
 
     assertHasSetAsideLostWrites(witness);
+    assertAllKeysHaveResumedOnce();
+  }
+
+  @Test
+  void lossIsReportedOnceAcrossRestartsOfTheNodeThatFoundIt() {
+    Cluster.Node witness = loseWritesUnnoticed(2);
+    cluster.grow(4);
+    awaitReplacement(witness);
+    cluster.forgetDecisions();
+    witness.restart();
+    assertThat(cluster.run(() -> !witness.replication.backups().setAside().isEmpty(), LONG))
+        .isTrue();
+
+    for (int i = 0; i < 2; i++) {
+      witness.kill();
+      witness.restart();
+      cluster.run(Duration.ofSeconds(20));
+      settle();
+
+      assertAllKeysHaveResumedOnce();
+    }
+  }
+
+  @ParameterizedTest(name = "replaced: {0}")
+  @ValueSource(booleans = {false, true})
+  void nodeThatMissedTooManyTermsToCompareSetsItsDataAside(boolean isReplaced) {
+    Cluster.Node witness = loseWritesUnnoticed(LOG_ENTRIES);
+    passMoreTermsThanAreKept();
+    if (isReplaced) {
+      cluster.grow(4);
+      awaitReplacement(witness);
+    }
+
+    cluster.forgetDecisions();
+    witness.restart();
+    cluster.run(LONG);
+    settle();
+
+    assertHasSetAsideLostWrites(witness);
+    assertAllHave("third");
+  }
+
+  @Test
+  void nodeThatFindsNoFormerMemberSetsItsDataAside() {
+    Cluster.Node witness = loseWritesUnnoticed(2);
+    cluster.grow(4);
+    awaitReplacement(witness);
+    replaceLiveNodes();
+
+    cluster.forgetDecisions();
+    witness.restart();
+    cluster.run(LONG);
+    settle();
+
+    assertHasSetAsideLostWrites(witness);
+  }
+
+  /** Replaces the live nodes by new ones, which know nothing of the arcs that have ended. */
+  private void replaceLiveNodes() {
+    List<Cluster.Node> old = List.copyOf(cluster.live());
+    cluster.grow(cluster.size() + old.size());
+    settle();
+    for (Cluster.Node node : old) {
+      node.kill();
+      awaitReplacement(node);
+    }
+  }
+
+  @Test
+  void memberThatMissedTooManyTermsCatchesUpWithoutReportingALoss() {
+    grow(3);
+    Cluster.Node absent = cluster.node(0);
+    absent.kill();
+    passMoreTermsThanAreKept();
+
+    absent.restart();
+    cluster.run(LONG);
+    settle();
+
+    assertThat(absent.replication.diskProblem()).isEmpty();
+    assertThat(cluster.all()).allMatch(node -> node.replication.arcsWithPossibleLoss() == 0);
+    cluster.node(1).kill();
+    cluster.run(Duration.ofSeconds(10));
+    assertAllHave("first");
+  }
+
+  /** Restarts the two live nodes of a ring of three again and again. */
+  private void passMoreTermsThanAreKept() {
+    for (int i = 0; i < 2 * TermStart.MAX_KEPT; i++) {
+      List<Cluster.Node> live = List.copyOf(cluster.live());
+      live.forEach(Cluster.Node::kill);
+      live.forEach(Cluster.Node::restart);
+      cluster.run(Duration.ofSeconds(5));
+    }
+  }
+
+  private void assertAllKeysHaveResumedOnce() {
+    for (int i = 0; i < KEYS; i++) {
+      Id id = Id.ofKey("key " + i);
+      assertThat(cluster.leaders())
+          .map(group -> group.replica)
+          .filteredOn(replica -> replica.range().contains(id))
+          .singleElement()
+          .matches(replica -> replica.marks().possibleLoss() != 0 && replica.recoveries() == 1);
+    }
   }
 
   @Test

@@ -109,7 +109,7 @@ final class SalvageTest {
   @Test
   void keepsTheReadablePagesOfAReplicaThatWasSetAside() {
     SetAsideReplica kept =
-        new SetAsideReplica(Arc.CIRCLE, page(0), ENTRIES, Optional.empty(), true, false);
+        new SetAsideReplica(Arc.CIRCLE, page(0), ENTRIES, Optional.empty(), true, false, 0);
 
     assertThat(copy(kept, 2)).isTrue();
 

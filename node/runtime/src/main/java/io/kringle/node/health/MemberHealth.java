@@ -245,7 +245,7 @@ public final class MemberHealth extends HealthCheck implements RingListener {
             member.isBarred() ? " and " + UnavailableArc.BARRED : "");
   }
 
-  private static String setAside(long number, Backups.SetAside kept) {
+  static String setAside(long number, Backups.SetAside kept) {
     return ("this node has set aside its data of %s to %s, because that range has continued"
             + " without it, and may lack some of its writes:"
             + " on this node, save it with 'kringle backup FILE --set-aside %3$016x', and"

@@ -8,8 +8,10 @@ import io.kringle.NodeInfo;
 import io.kringle.RecoveryConsent;
 import io.kringle.RingHealth;
 import io.kringle.node.VirtualRing;
+import io.kringle.replication.Backups;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Write;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.List;
 import java.util.Map;
@@ -125,6 +127,15 @@ final class MemberHealthTest {
 
     ring.get(node.dismissLoss());
     assertThat(health(ring, 0).actions()).isEmpty();
+  }
+
+  @Test
+  void aSetAsideReplicaNamesItsCommandsAndWarnsOnlyOfActualGaps() {
+    assertThat(MemberHealth.setAside(42, new Backups.SetAside(Arc.CIRCLE, false)))
+        .contains("--set-aside 000000000000002a", "arc discard 000000000000002a")
+        .doesNotContain("unreadable");
+    assertThat(MemberHealth.setAside(42, new Backups.SetAside(Arc.CIRCLE, true)))
+        .contains("unreadable, and is missing in the backup");
   }
 
   @Test

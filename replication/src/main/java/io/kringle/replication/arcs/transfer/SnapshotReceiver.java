@@ -27,13 +27,16 @@ import org.slf4j.Logger;
  * <p>Invariants: once an offer is accepted, and while installing, base = applied = the snapshot's
  * index, the log is empty, and the replica holds all records of its range up to the cursor and none
  * after it.
+ *
+ * @param setAside removes the replica and keeps its data, so that a later offer creates a new one
  */
 public record SnapshotReceiver(
     Replica replica,
     Follower follower,
     LogApplier applier,
     RecordConsistency consistency,
-    Repair repair) {
+    Repair repair,
+    Runnable setAside) {
   private static final Logger LOG = Logs.get(SnapshotReceiver.class);
 
   public void listen(MessageDispatcher inbox) {
@@ -102,6 +105,11 @@ public record SnapshotReceiver(
     applier.applyKnown(offer.splits());
     if (!replica.isAlive()
         || !replica.node.replicas.isFree(offer.configuration().arc(), replica.arc)) {
+      return;
+    }
+    if (!replica.isCoveredBy(offer.index(), offer.terms()) && replica.hasOwnRows()) {
+      // It has missed more terms than the offer names, so the leader may lack some of its writes.
+      setAside.run();
       return;
     }
     ArcStorage.Batch batch = replica.node.storage.batch();
