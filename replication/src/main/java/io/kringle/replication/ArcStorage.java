@@ -76,6 +76,12 @@ public interface ArcStorage extends StorageReader {
    */
   default void writeBeforeReplayable(long key, Supplier<Bytes> meta) {}
 
+  /**
+   * Stores the {@linkplain #writeBeforeReplayable metadata of the replayable changes} now, although
+   * they may stay in memory. It starts no sync, so only the next commit makes it durable.
+   */
+  default void writeReplayableMeta() {}
+
   /** Returns the metadata of all arcs. */
   List<Meta> metas();
 

@@ -2,6 +2,7 @@ package io.kringle.replication.raft;
 
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
+import java.time.Duration;
 
 /**
  * Tracks which applied entries have reached the disk as rows. The storage may keep rows in memory
@@ -14,14 +15,22 @@ final class WriteBackTracker {
   /** Limits what a restart replays of the entries whose rows were written. */
   private static final long SAVE_AFTER_BYTES = 1 << 20;
 
+  /**
+   * Only the stored position tells a crashed replica that the end of its log was committed, and so
+   * must not yield to a leader that has lost it. A write for every entry would cost too much.
+   */
+  private static final long POSITION_INTERVAL = Duration.ofMillis(20).toNanos();
+
   private final Replica replica;
   private int pendingBatches;
   private long written;
   private long savedAtBytes;
+  private long positionDueAt;
   private boolean isCheckpointDue;
 
   WriteBackTracker(Replica replica) {
     this.replica = replica;
+    this.positionDueAt = replica.node.world.now();
   }
 
   /** Stores the rows of the entries from {@code first} to {@code last}. */
@@ -30,6 +39,11 @@ final class WriteBackTracker {
       written = first - 1;
     }
     replica.node.storage.commitReplayable(batch, result -> onWritten(result, last));
+    long now = replica.node.world.now();
+    if (now - positionDueAt >= 0) {
+      positionDueAt = now + POSITION_INTERVAL;
+      replica.node.storage.writeReplayableMeta();
+    }
   }
 
   private void onWritten(Result<Void> result, long last) {

@@ -113,7 +113,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     this.writeBack =
         new WriteBack(
             rows,
-            this::writeReplayableMeta,
+            this::describeRows,
             changes -> fault.unlessFaulty(() -> tables.writeSorted(changes)),
             reclaimer::written,
             step);
@@ -269,11 +269,19 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     replayableMeta = Optional.of(() -> new Change.Put(Table.META, Keys.meta(key), meta.get()));
   }
 
+  @Override
+  public void writeReplayableMeta() {
+    checkOpen();
+    writeLatency.begin(System.nanoTime());
+    describeRows();
+    writeLatency.end(System.nanoTime(), 0);
+  }
+
   /**
    * Runs on the node's thread, so that it cannot overwrite a later commit of the same key. After a
    * failure, the rows are not written either.
    */
-  private void writeReplayableMeta() {
+  private void describeRows() {
     replayableMeta.ifPresent(meta -> write(List.of(meta.get())));
   }
 
@@ -285,7 +293,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
       writeBack.add(changes.take(), callback);
       return;
     }
-    writeReplayableMeta();
+    describeRows();
     Result<Void> written = write(batch, true);
     if (written.isOk()) {
       step.execute(() -> callback.accept(written));

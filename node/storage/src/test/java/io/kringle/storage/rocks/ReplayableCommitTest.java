@@ -116,6 +116,17 @@ final class ReplayableCommitTest {
   }
 
   @Test
+  void metadataCanBeWrittenWhileItsRowsStayInMemory() {
+    storage.writeBeforeReplayable(7, () -> Bytes.utf8("meta"));
+    put(1, 100);
+
+    storage.writeReplayableMeta();
+
+    assertThat(storage.metas()).containsExactly(new ArcStorage.Meta(7, Bytes.utf8("meta")));
+    assertThat(storage.tables().sequence()).isEqualTo(1);
+  }
+
+  @Test
   void tenThousandRecordsOfAKilobyteStayCached() throws RocksDBException {
     storage.setShortOfSpace(true);
     for (int i = 0; i < 10_000; i++) {

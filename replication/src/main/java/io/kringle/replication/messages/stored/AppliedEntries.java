@@ -4,8 +4,8 @@ import io.kringle.ring.Message;
 import java.util.List;
 
 /**
- * The last log entry of each replica whose rows may be on the disk. After a crash, the rows may be
- * ahead of {@link ArcMeta#applied}, and the entries up to here must not be replaced.
+ * The last applied entry of each replica, stored at the latest before its rows. After a crash, the
+ * rows may be ahead of {@link ArcMeta#applied}, and the entries up to here must not be replaced.
  */
 public record AppliedEntries(List<Position> positions) implements Message {
   /** The metadata key of this record; no arc has this number. */

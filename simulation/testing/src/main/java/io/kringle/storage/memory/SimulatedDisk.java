@@ -410,6 +410,13 @@ public final class SimulatedDisk {
     }
 
     @Override
+    public void writeReplayableMeta() {
+      if (!faulty && !full) {
+        beforeRows.ifPresent(meta -> submit(List.of(meta.get()), true, false, result -> {}));
+      }
+    }
+
+    @Override
     public Integrity integrity() {
       return integrity;
     }
@@ -456,7 +463,7 @@ public final class SimulatedDisk {
       if (faulty) {
         world.after(nextDelay(), () -> callbacks.forEach(written -> written.accept(noSpace())));
       } else {
-        beforeRows.ifPresent(meta -> submit(List.of(meta.get()), true, false, result -> {}));
+        writeReplayableMeta();
         submit(
             changes, false, false, result -> callbacks.forEach(written -> written.accept(result)));
       }
