@@ -109,7 +109,8 @@ class CostBenchmarkTest {
     Map<String, Double> now = counts(lines);
     Map<String, Double> before = counts(Files.readAllLines(FILE));
     assertThat(now.keySet()).containsExactlyElementsOf(before.keySet()).hasSize(15);
-    assertThat(now.get("put allocated")).isLessThanOrEqualTo(12_000);
+    // After a pause, as here, a put also makes each replica store its commit position.
+    assertThat(now.get("put allocated")).isLessThanOrEqualTo(13_000);
     assertThat(now.get("get allocated")).isLessThanOrEqualTo(4_000);
     for (String what : List.of("messages", "bytes", "allocated")) {
       assertThat(now.get("transaction " + what))
