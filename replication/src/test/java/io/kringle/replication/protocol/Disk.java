@@ -41,9 +41,6 @@ public final class Disk {
   private Deque<Changes> unflushed = new ArrayDeque<>();
   private boolean failing;
 
-  /** Adds the metadata that precedes replayable changes. Only a restart reads it. */
-  private Consumer<Tables> describeRows = stored -> {};
-
   private Integrity integrity = Integrity.INTACT;
   private SpaceLevel level = SpaceLevel.OK;
   private WritePressure pressure = WritePressure.NONE;
@@ -87,7 +84,7 @@ public final class Disk {
   Disk copy() {
     Disk copy = new Disk();
     copy.flushed = flushed.copy();
-    describeRows.accept(copy.flushed);
+
     return copy;
   }
 
@@ -175,8 +172,6 @@ public final class Disk {
       unflushed.removeFirst().apply(flushed);
     }
     unflushed = new ArrayDeque<>();
-    describeRows.accept(flushed);
-    describeRows = stored -> {};
   }
 
   private static final class Tables {
@@ -285,6 +280,9 @@ public final class Disk {
     private final World world;
     private final Tables tables;
 
+    /** Adds the metadata that precedes replayable changes. */
+    private Consumer<Batch> describeRows = batch -> {};
+
     Engine(World world, Tables tables) {
       this.world = world;
       this.tables = tables;
@@ -325,7 +323,14 @@ public final class Disk {
 
     @Override
     public void writeBeforeReplayable(long key, Supplier<Bytes> meta) {
-      describeRows = stored -> stored.metas.put(key, meta.get());
+      describeRows = batch -> batch.putMeta(key, meta.get());
+    }
+
+    /** As in a write-ahead log, a crash keeps no metadata that is newer than a batch it loses. */
+    @Override
+    public void commitReplayable(Batch batch, Consumer<Result<Void>> durable) {
+      describeRows.accept(batch);
+      commit(batch, durable);
     }
 
     @Override
