@@ -371,6 +371,10 @@ public final class SimulatedDisk {
     private Optional<Supplier<Change>> beforeRows = Optional.empty();
     private boolean isSyncScheduled;
     private long lastDue;
+
+    /** As in the real engine, only a commit that was reported as durable advances it. */
+    private long sequence = durable.latest().sequence();
+
     private boolean closed;
 
     private Opened(World world, Tables tables, boolean syncsAll) {
@@ -401,7 +405,14 @@ public final class SimulatedDisk {
         return;
       }
       makeReadable(changes);
-      submit(changes, true, syncs, callback);
+      submit(
+          changes,
+          true,
+          syncs,
+          result -> {
+            sequence = durable.latest().sequence();
+            callback.accept(result);
+          });
     }
 
     @Override
@@ -532,7 +543,7 @@ public final class SimulatedDisk {
 
     @Override
     public long sequence() {
-      return durable.latest().sequence();
+      return sequence;
     }
 
     @Override

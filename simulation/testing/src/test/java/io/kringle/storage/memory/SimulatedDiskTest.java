@@ -95,6 +95,22 @@ final class SimulatedDiskTest extends StorageContract {
   }
 
   @Test
+  void powerCutNeverTakesASequenceNumberThatWasReported() {
+    ArcStorage storage = create();
+    commit(storage, "1");
+    commitReplayable(storage, "2");
+    steps.run();
+    commitReplayable(storage, "3");
+    steps.run();
+    long reported = storage.sequence();
+
+    disk.crash(() -> 0L);
+
+    assertThat(disk.cutPower(() -> -1L)).as("the unsynced rows are lost").isPresent();
+    assertThat(create().sequence()).isPositive().isGreaterThanOrEqualTo(reported);
+  }
+
+  @Test
   void crashLosesSuffixOfPendingBatches() {
     List<List<String>> outcomes = new ArrayList<>();
     for (long seed = 0; seed < 32; seed++) {
