@@ -201,7 +201,7 @@ public final class LogApplier {
 
   /** Stores both halves in one batch, so that replicas never overlap or leave a gap. */
   private void split(long index, Entry.Split split, Configuration before) {
-    long number = PastSplit.numberOfHalf(replica.arc, index);
+
     boolean isLost = lost.filter(each -> each.split() == index).isPresent();
     Configuration other = before.splitOff(split.at());
     ArcMeta half =
@@ -209,7 +209,9 @@ public final class LogApplier {
             ? ArcMeta.keepingRecords(
                 other, split.term(), index, replica.marks(), replica.clock.now())
             : ArcMeta.startingAt(other, split.term(), index, replica.marks(), replica.clock.now());
-    replica.splits.add(new PastSplit(index, split.term(), half.configuration()));
+    PastSplit past = new PastSplit(index, split.term(), half.configuration());
+    long number = past.numberOfHalf(replica.arc);
+    replica.splits.add(past);
     ArcStorage.Batch batch = node.storage.batch();
     Consumer<Result<Void>> saved = replica.save(batch);
 

@@ -44,7 +44,7 @@ public record SkippedArc(long arc, ArcMeta meta) {
         .map(
             split ->
                 new SkippedArc(
-                    PastSplit.numberOfHalf(replica.arc, split.index()),
+                    split.numberOfHalf(replica.arc),
                     ArcMeta.awaitingSnapshot(split.half(), split.term())))
         .toList();
   }

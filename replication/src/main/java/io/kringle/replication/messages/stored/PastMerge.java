@@ -29,7 +29,7 @@ public record PastMerge(
         entry.right(),
         index,
         entry.term(),
-        PastSplit.numberOfHalf(left, index),
+        PastSplit.deriveNumber(left, index, entry.right()),
         before.mergedBy(entry));
   }
 

@@ -15,9 +15,27 @@ public record PastSplit(long index, long term, Configuration half) implements Me
     FieldRanges.sameLineage(half.generation(), term);
   }
 
-  /** Derives the number of the arc that entry {@code index} splits off (splitmix64's finalizer). */
-  public static long numberOfHalf(long arc, long index) {
-    long mixed = (arc ^ index * 0x9E3779B97F4A7C15L) + 0x9E3779B97F4A7C15L;
+  /** Returns the number of the arc that this split has taken from another. */
+  public long numberOfHalf(long arc) {
+    return deriveNumber(arc, index, half.from().high());
+  }
+
+  /**
+   * Derives the number of a new arc from the log entry that creates it. The index alone does not
+   * identify that entry: after disks have lost writes, two histories of an arc may each have a
+   * split there. With one number for both halves, the recovery of one would discard the other. The
+   * term is left out, so that histories that make the same change create the same arc, whose
+   * replicas can then compare their logs.
+   *
+   * @param operand what the entry splits off or merges with
+   */
+  static long deriveNumber(long arc, long index, long operand) {
+    return mix(mix(arc, index), operand);
+  }
+
+  /** The finalizer of splitmix64. */
+  private static long mix(long hash, long value) {
+    long mixed = (hash ^ value * 0x9E3779B97F4A7C15L) + 0x9E3779B97F4A7C15L;
     mixed = (mixed ^ mixed >>> 30) * 0xBF58476D1CE4E5B9L;
     mixed = (mixed ^ mixed >>> 27) * 0x94D049BB133111EBL;
     return mixed ^ mixed >>> 31;
