@@ -40,6 +40,7 @@ public final class Disk {
   private Tables flushed = new Tables();
   private Deque<Changes> unflushed = new ArrayDeque<>();
   private boolean failing;
+  private boolean storesPositions = true;
 
   private Integrity integrity = Integrity.INTACT;
   private SpaceLevel level = SpaceLevel.OK;
@@ -86,6 +87,12 @@ public final class Disk {
     copy.flushed = flushed.copy();
 
     return copy;
+  }
+
+  /** Leaves out the metadata that precedes replayable changes. */
+  Disk withoutPositions() {
+    storesPositions = false;
+    return this;
   }
 
   /** Makes the next start report a loss. */
@@ -323,7 +330,9 @@ public final class Disk {
 
     @Override
     public void writeBeforeReplayable(long key, Supplier<Bytes> meta) {
-      describeRows = batch -> batch.putMeta(key, meta.get());
+      if (storesPositions) {
+        describeRows = batch -> batch.putMeta(key, meta.get());
+      }
     }
 
     /** As in a write-ahead log, a crash keeps no metadata that is newer than a batch it loses. */

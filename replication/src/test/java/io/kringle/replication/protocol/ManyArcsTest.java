@@ -71,7 +71,9 @@ class ManyArcsTest {
       FakeRing ring = new FakeRing(self);
       FakeRouting routing = new FakeRouting(world, codec, ring, key -> self);
       ReplicationConfig config = ReplicationConfig.DEFAULT.withMergeAfter(Duration.ZERO);
-      replication = new Replication(world, codec, ring, routing, config, new Disk().open(world));
+      replication =
+          new Replication(
+              world, codec, ring, routing, config, new Disk().withoutPositions().open(world));
       replication.start();
       return new Inbound() {
         @Override
@@ -122,6 +124,10 @@ class ManyArcsTest {
     }
   }
 
+  /**
+   * Does not measure the record of applied positions, which lists all arcs. A real engine stores it
+   * up to every 20 ms for each busy arc, but the test disk would do so with every write.
+   */
   @Test
   void writeCostDoesNotGrowWithNumberOfArcs() {
     Alone few = new Alone(FEW);
