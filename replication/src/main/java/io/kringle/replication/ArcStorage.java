@@ -77,8 +77,9 @@ public interface ArcStorage extends StorageReader {
   default void writeBeforeReplayable(long key, Supplier<Bytes> meta) {}
 
   /**
-   * Stores the {@linkplain #writeBeforeReplayable metadata of the replayable changes} now, although
-   * they may stay in memory. It starts no sync, so only the next commit makes it durable.
+   * Stores the {@linkplain #writeBeforeReplayable metadata of the replayable changes}, although
+   * they may stay in memory: no later than the next commit, and unless the disk is slow, without
+   * waiting for one. It starts no sync, so only the next commit makes it durable.
    */
   default void writeReplayableMeta() {}
 

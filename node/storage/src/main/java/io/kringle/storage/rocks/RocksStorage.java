@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -85,6 +86,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   private final WriteLatency writeLatency = new WriteLatency();
 
   private Optional<Supplier<Change>> replayableMeta = Optional.empty();
+  private boolean isMetaDue;
   private boolean closed;
   private long durableSequence;
   private long freeBytes;
@@ -269,12 +271,24 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     replayableMeta = Optional.of(() -> new Change.Put(Table.META, Keys.meta(key), meta.get()));
   }
 
+  /**
+   * Each write blocks the node's thread, for long if the disk is slow. So all requests of a step
+   * share one write, which is that of a commit if one comes first.
+   */
   @Override
   public void writeReplayableMeta() {
     checkOpen();
-    writeLatency.begin(System.nanoTime());
-    describeRows();
-    writeLatency.end(System.nanoTime(), 0);
+    if (!isMetaDue) {
+      isMetaDue = true;
+      step.execute(this::writeMetaIfDue);
+    }
+  }
+
+  /** A slow disk gets no write for this alone: its node needs the time to hand over its arcs. */
+  private void writeMetaIfDue() {
+    if (isMetaDue && !closed && writeLatency.ifSlow(System.nanoTime()).isEmpty()) {
+      write(batch(), false);
+    }
   }
 
   /**
@@ -282,7 +296,20 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
    * failure, the rows are not written either.
    */
   private void describeRows() {
+    isMetaDue = false;
     replayableMeta.ifPresent(meta -> write(List.of(meta.get())));
+  }
+
+  private List<Change> withDueMeta(List<Change> changes) {
+    boolean wasDue = isMetaDue;
+    isMetaDue = false;
+    if (!wasDue || replayableMeta.isEmpty()) {
+      return changes;
+    }
+    List<Change> all = new ArrayList<>(changes.size() + 1);
+    all.add(replayableMeta.get().get());
+    all.addAll(changes);
+    return all;
   }
 
   @Override
@@ -310,7 +337,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     if (isAfterDirtyRows) {
       writeBack.flush();
     }
-    Result<Void> written = write(changes);
+    Result<Void> written = write(withDueMeta(changes));
     writeLatency.end(System.nanoTime(), tables.writtenBytes() - bytesBefore);
     return written;
   }

@@ -116,14 +116,33 @@ final class ReplayableCommitTest {
   }
 
   @Test
-  void metadataCanBeWrittenWhileItsRowsStayInMemory() {
+  void requestsOfOneStepWriteTheMetadataOnceWhileItsRowsStayInMemory() {
     storage.writeBeforeReplayable(7, () -> Bytes.utf8("meta"));
-    put(1, 100);
+    for (int arc = 0; arc < 3; arc++) {
+      put(arc, 100);
+      storage.writeReplayableMeta();
+    }
 
-    storage.writeReplayableMeta();
+    steps.run();
 
     assertThat(storage.metas()).containsExactly(new ArcStorage.Meta(7, Bytes.utf8("meta")));
     assertThat(storage.tables().sequence()).isEqualTo(1);
+  }
+
+  @Test
+  void requestedMetadataSharesTheWriteOfTheNextCommit() {
+    storage.writeBeforeReplayable(7, () -> Bytes.utf8("meta"));
+    put(1, 100);
+    storage.writeReplayableMeta();
+    assertThat(storage.tables().sequence()).isZero();
+    ArcStorage.Batch log = storage.batch();
+    log.putLog(1, 1, Bytes.EMPTY);
+
+    storage.commitAhead(log, result -> {});
+
+    assertThat(storage.metas()).containsExactly(new ArcStorage.Meta(7, Bytes.utf8("meta")));
+    steps.run();
+    assertThat(storage.tables().sequence()).isEqualTo(2);
   }
 
   @Test
