@@ -134,6 +134,8 @@ public enum Finding {
   TOKEN_NEAR_SHARE,
   /** Keys have fewer replicas than they need. */
   TOO_FEW_REPLICAS,
+  /** The backlog of a topic has half of its quota, or a consumer is a day behind. */
+  TOPIC_BACKLOG,
   /** The nodes lead very different shares of the keys. */
   UNEVEN_SHARES,
   /** One zone holds too many replicas of some keys. */

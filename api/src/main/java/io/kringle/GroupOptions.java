@@ -10,15 +10,22 @@ import java.time.Duration;
  *     committed offset
  * @param concurrency the maximum number of unacknowledged messages of this member; 1 to 1 000
  * @param ackTimeout the maximum time to acknowledge a message, from one second to one day. The
- *     message is then redelivered to another member. The time starts again while the message waits
- *     for a handler that keeps finishing earlier messages
+ *     message is then redelivered to another member. The time starts when the handler is called. A
+ *     member whose calls all exceed it gets no more messages until one returns
  * @param maxAttempts the maximum number of deliveries before a message becomes a dead letter, 1 to
  *     1 000; see {@link KringleTopics#deadLetters}
  * @param retryDelay the mean delay before a failed message is redelivered, from 1 ms to one hour.
  *     The delay doubles with each failure, up to a factor of {@value #MAX_BACKOFF}
+ * @param parallelism the maximum number of calls of the handler at a time, each on its own thread;
+ *     1 to 1 000. It raises a lower {@code concurrency}
  */
 public record GroupOptions(
-    Start from, int concurrency, Duration ackTimeout, int maxAttempts, Duration retryDelay) {
+    Start from,
+    int concurrency,
+    Duration ackTimeout,
+    int maxAttempts,
+    Duration retryDelay,
+    int parallelism) {
   /** The maximum factor by which {@link #retryDelay} grows. */
   public static final int MAX_BACKOFF = 64;
 
@@ -36,10 +43,10 @@ public record GroupOptions(
 
   /**
    * The defaults: start with new messages, a concurrency of 16, an acknowledgement timeout of 30 s,
-   * 16 attempts, and a retry delay of 500 ms.
+   * 16 attempts, a retry delay of 500 ms, and one call at a time.
    */
   public static final GroupOptions DEFAULT =
-      new GroupOptions(new Start.Now(), 16, Duration.ofSeconds(30), 16, Duration.ofMillis(500));
+      new GroupOptions(new Start.Now(), 16, Duration.ofSeconds(30), 16, Duration.ofMillis(500), 1);
 
   /** The maximum {@link #concurrency}. */
   public static final int MAX_CONCURRENCY = 1_000;
@@ -52,6 +59,10 @@ public record GroupOptions(
     if (concurrency < 1 || concurrency > MAX_CONCURRENCY) {
       throw new IllegalArgumentException(
           "concurrency must be between 1 and " + MAX_CONCURRENCY + ", was " + concurrency);
+    }
+    if (parallelism < 1 || parallelism > MAX_CONCURRENCY) {
+      throw new IllegalArgumentException(
+          "parallelism must be between 1 and " + MAX_CONCURRENCY + ", was " + parallelism);
     }
     if (ackTimeout.compareTo(MIN_ACK_TIMEOUT) < 0 || ackTimeout.compareTo(MAX_ACK_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
@@ -69,26 +80,31 @@ public record GroupOptions(
 
   /** Returns a copy with the given start position. */
   public GroupOptions from(Start start) {
-    return new GroupOptions(start, concurrency, ackTimeout, maxAttempts, retryDelay);
+    return new GroupOptions(start, concurrency, ackTimeout, maxAttempts, retryDelay, parallelism);
   }
 
   /** Returns a copy with the given maximum number of unacknowledged messages. */
   public GroupOptions concurrency(int messages) {
-    return new GroupOptions(from, messages, ackTimeout, maxAttempts, retryDelay);
+    return new GroupOptions(from, messages, ackTimeout, maxAttempts, retryDelay, parallelism);
   }
 
   /** Returns a copy with the given acknowledgement timeout. */
   public GroupOptions ackTimeout(Duration time) {
-    return new GroupOptions(from, concurrency, time, maxAttempts, retryDelay);
+    return new GroupOptions(from, concurrency, time, maxAttempts, retryDelay, parallelism);
   }
 
   /** Returns a copy with the given maximum number of deliveries. */
   public GroupOptions maxAttempts(int count) {
-    return new GroupOptions(from, concurrency, ackTimeout, count, retryDelay);
+    return new GroupOptions(from, concurrency, ackTimeout, count, retryDelay, parallelism);
   }
 
   /** Returns a copy with the given initial retry delay. */
   public GroupOptions retryDelay(Duration first) {
-    return new GroupOptions(from, concurrency, ackTimeout, maxAttempts, first);
+    return new GroupOptions(from, concurrency, ackTimeout, maxAttempts, first, parallelism);
+  }
+
+  /** Returns a copy whose handler is called for up to this many messages at a time. */
+  public GroupOptions parallelism(int calls) {
+    return new GroupOptions(from, concurrency, ackTimeout, maxAttempts, retryDelay, calls);
   }
 }

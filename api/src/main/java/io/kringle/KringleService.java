@@ -77,7 +77,8 @@ public interface KringleService<Q, A> {
    * idempotency key}, receives the stored response, even if all nodes have restarted in between. If
    * a node fails while it handles a request, calls fail with {@code OUTCOME_UNKNOWN}.
    *
-   * <p>The last 1 000 responses per key are stored. For a response over 256 KiB, only its
+   * <p>The last 10 000 responses per key are stored, each for at least two minutes of that time;
+   * beyond them, calls fail with {@code OVERLOADED}. For a response over 256 KiB, only its
    * completion is stored.
    *
    * @param window the time for which a response is stored, counted from the arrival of the request;

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  *
  * <p>Threading, guarantees and failures are as described for {@link KringleTopics}. A message that
  * cannot be deserialized counts as a failure of its handler: a plain subscriber skips the message
- * and logs a warning, and a group redelivers it until it becomes a dead letter.
+ * and logs a warning, a durable subscription retries it, and a group redelivers it until it becomes
+ * a dead letter.
  *
  * @param <M> the type of the messages
  */

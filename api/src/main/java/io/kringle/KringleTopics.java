@@ -74,9 +74,10 @@ public interface KringleTopics {
    * dies or the acknowledgement times out.
    *
    * <p><b>Guarantees.</b> Each message is handled at least once, provided that the group has
-   * members and the topic retains the message. A message is handled more than once only if a member
-   * fails, is disconnected or times out after handling it but before the acknowledgement is stored.
-   * The group keeps its offset even when all members have left.
+   * members. The topic keeps the message until then; see {@link Retention}. A message is handled
+   * more than once only if a member fails, is disconnected or times out after handling it but
+   * before the acknowledgement is stored. The group keeps its offset even when all members have
+   * left.
    *
    * <p><b>Failures.</b> A failed message is redelivered with exponential back-off, and does not
    * delay other messages. {@link TopicMessage#delivery} counts the deliveries. After {@link
@@ -100,8 +101,9 @@ public interface KringleTopics {
    *
    * @param payload at most {@link #MAX_MESSAGE_BYTES}
    * @return a stage that completes when a majority of the topic's replicas has stored the message.
-   *     It fails with {@code UNAVAILABLE} if the message was not and will not be published, and
-   *     with {@code OUTCOME_UNKNOWN} if the message may have been published
+   *     It fails with {@code UNAVAILABLE} if the message was not and will not be published, as when
+   *     the backlog stays at its {@linkplain Retention quota}, and with {@code OUTCOME_UNKNOWN} if
+   *     the message may have been published
    */
   default KringleFuture<PublishResult> publish(String topic, byte[] payload) {
     return publish(topic, payload, Headers.NONE);
@@ -114,8 +116,7 @@ public interface KringleTopics {
    * Publishes a message unless the topic already has a message with the same key. A publish with an
    * unknown outcome is therefore safe to retry, even from another node.
    *
-   * <p>The topic remembers the keys of its last 1 024 messages, as long as it retains those
-   * messages.
+   * <p>The topic remembers a key for at least two minutes, whatever its rate and its retention.
    *
    * @param key the deduplication key, 1 to 256 characters without an unpaired surrogate; otherwise
    *     the stage fails with {@code INVALID}
@@ -132,8 +133,8 @@ public interface KringleTopics {
 
   /**
    * Returns the name of a group's dead-letter topic, which holds the messages that no member could
-   * handle. It is an ordinary topic. By default it retains 10 000 messages, 64 MiB and 30 days; see
-   * {@link #setRetention}.
+   * handle. It is an ordinary topic. Its dead letters stay until it is {@linkplain #delete
+   * deleted}, and count as its backlog; see {@link Retention}.
    */
   String deadLetterTopic(String topic, String group);
 
@@ -148,8 +149,8 @@ public interface KringleTopics {
 
   /**
    * Publishes a dead letter to its original topic again, where all subscribers and groups receive
-   * it. Repeating the call publishes no duplicate as long as the message is among the topic's last
-   * 1 024. The dead letter remains in {@link #deadLetters}.
+   * it. Repeating the call publishes no duplicate within two minutes. The dead letter remains in
+   * {@link #deadLetters}.
    *
    * @param number the sequence number of the dead letter
    * @return empty if no dead letter has this number
@@ -211,17 +212,26 @@ public interface KringleTopics {
 
   /**
    * Sets the retention of a topic, which limits the messages available to subscribers that start
-   * from an earlier position or reconnect. Default: {@link Retention#DEFAULT}.
+   * from an earlier position or reconnect, and the backlog of its consumers. Default: {@link
+   * Retention#DEFAULT}.
    */
   KringleFuture<Retention> setRetention(String topic, Retention retention);
 
   /**
-   * Deletes a durable subscription and its committed offset. Its current subscriber is notified
-   * through {@link TopicHandler#ended}.
+   * Deletes a durable subscription and its committed offset, which frees its backlog. Its current
+   * subscriber is notified through {@link TopicHandler#ended}.
    *
    * @return whether the subscription existed
    */
   KringleFuture<Boolean> deleteSubscription(String topic, String name);
+
+  /**
+   * Deletes a consumer group and its committed offset, which frees its backlog. Its dead letters
+   * remain.
+   *
+   * @return whether the group existed. The stage fails with {@code REFUSED} if it has members
+   */
+  KringleFuture<Boolean> deleteGroup(String topic, String group);
 
   /**
    * Lists one page of the topics that {@linkplain #describe exist} and have stored something. A new

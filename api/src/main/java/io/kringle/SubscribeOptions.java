@@ -12,7 +12,9 @@ import java.util.Optional;
  * <p><b>Durable subscriptions</b> store their offset in the topic. A new subscriber with the same
  * name, on any node, replaces the previous subscriber and continues after the last acknowledged
  * message. The offset is committed after 256 messages or one second, and on cancellation, so the
- * latest messages are redelivered after a crash.
+ * latest messages are redelivered after a crash. The topic keeps the messages after the offset; see
+ * {@link Retention}. If the handler fails, it gets the message again after 0.5 s, a delay that
+ * doubles up to 32 s, and later messages wait.
  *
  * @param from the start position. An existing durable subscription continues from its committed
  *     offset instead

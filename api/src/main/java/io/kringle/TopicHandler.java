@@ -5,9 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The callback of a subscriber or of a group member. Its methods are called sequentially. They may
- * block, unless the handler was registered through {@link KringleTopics#onLoop}. Exceptions are
- * logged. A group then retries the message; a subscription, even a durable one, skips it.
+ * The callback of a subscriber or of a group member. Its methods are called sequentially, unless a
+ * member has a {@link GroupOptions#parallelism}. They may block, unless the handler was registered
+ * through {@link KringleTopics#onLoop}. Exceptions are logged. A group or a durable subscription
+ * then retries the message; any other subscription skips it.
  */
 @FunctionalInterface
 public interface TopicHandler {
@@ -28,7 +29,8 @@ public interface TopicHandler {
 
   /**
    * Called when messages will not be delivered, because this subscriber was too slow or the topic
-   * no longer retains them. The call comes between the messages before and after the gap.
+   * no longer retains them. For a subscriber, the call comes between the messages before and after
+   * the gap. Of a group, at least one member is called.
    */
   default void missed(MissedMessages messages) {}
 
@@ -37,7 +39,7 @@ public interface TopicHandler {
    *
    * @param reason {@code OVERLOADED} if this subscriber was too slow and its policy is to
    *     disconnect; {@code REFUSED} if its durable subscription was deleted or taken over by
-   *     another subscriber; otherwise the underlying failure
+   *     another subscriber, or its group was deleted; otherwise the underlying failure
    */
   default void ended(KringleException reason) {}
 

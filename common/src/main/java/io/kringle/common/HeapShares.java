@@ -15,7 +15,7 @@ public enum HeapShares {
   /** Events that wait for slow HTTP subscribers. */
   HTTP_EVENTS(4),
   /** Responses that HTTP clients have not read yet. */
-  HTTP_RESPONSES(8),
+  HTTP_RESPONSES(6),
   /** The values that HTTP requests for single records and tasks may read. */
   HTTP_VALUE_READS(6),
   /** The values that batches and transactions over HTTP may read. */
@@ -25,13 +25,13 @@ public enum HeapShares {
   /** Changes that wait for the listeners of watches. */
   WATCHES(3),
   /** The topics in which the node takes part, without their messages. */
-  TOPICS(4),
+  TOPICS(8),
   /** The bookkeeping of the consumer groups that the node leads. */
   CONSUMER_GROUPS(4),
   /** Broadcasts that await responses. */
   BROADCASTS(2),
   /** Cache values that wait to be stored. */
-  CACHE_WRITES(5),
+  CACHE_WRITES(4),
   /** Unanswered requests to the node's services. */
   SERVICE_REQUESTS(4),
   /** Unanswered calls that the node has sent to services. */

@@ -56,8 +56,7 @@ public interface TopicOperations {
 
   /**
    * Publishes a message of up to {@link #MAX_MESSAGE_BYTES}. A message too large for one ledger
-   * item is stored in chunks. It still has one sequence number, is delivered whole, and counts as
-   * missed if any chunk is no longer retained.
+   * item is stored in chunks. It still has one sequence number, and is delivered whole.
    *
    * @param done receives the sequence number once a majority has the message; {@code UNAVAILABLE}
    *     if the message was not and will not be published; {@code OUTCOME_UNKNOWN} if it may be
@@ -69,7 +68,7 @@ public interface TopicOperations {
   /**
    * Publishes a message unless any node has published one with the same key on this topic. In that
    * case {@code done} receives the earlier sequence number; payloads are not compared. A key is
-   * remembered while its message is retained and among the topic's last 1 024.
+   * remembered for at least two minutes.
    *
    * @param once the optional deduplication key, 1 to {@value #MAX_KEY_LENGTH} characters
    * @param done as above, or {@code INVALID}
@@ -121,11 +120,12 @@ public interface TopicOperations {
    * GroupOptions#concurrency} messages in flight, so a slow member does not delay the others. First
    * deliveries follow the order of the topic.
    *
-   * <p>Every message is handled <em>at least once</em>, provided that there are members and the
-   * topic retains it. A message is redelivered if its member leaves, dies, is silent for four
-   * heartbeats or exceeds the acknowledgement timeout. It is handled <em>once</em> unless that
-   * happens after the handling and before the acknowledgement is committed. After a change of
-   * dispatcher, members report their in-flight and acknowledged messages to the new one.
+   * <p>Every message is handled <em>at least once</em>, provided that there are members. The topic
+   * keeps it until then, or else a member is told that it was missed. A message is redelivered if
+   * its member leaves, dies, is silent for four heartbeats or exceeds the acknowledgement timeout.
+   * It is handled <em>once</em> unless that happens after the handling and before the
+   * acknowledgement is committed. After a change of dispatcher, members report their in-flight and
+   * acknowledged messages to the new one.
    *
    * <p>A message fails if it is rejected or times out, or if its member dies or falls silent;
    * leaving fails no message. A failed message is redelivered with back-off, and other messages
@@ -156,13 +156,32 @@ public interface TopicOperations {
      */
     void deliver(Event event, Consumer<Boolean> handled);
 
-    /**
-     * Returns the messages that have had to wait for one that was handled since the last call.
-     * Their acknowledgement timeouts start again.
-     */
-    default List<Long> delayed() {
+    /** Returns the delivered messages that the handler has not begun. They cannot time out. */
+    default List<Long> waiting() {
       return List.of();
     }
+
+    /** Whether the handler cannot begin a message, because earlier calls exceed their timeout. */
+    default boolean isStuck() {
+      return false;
+    }
+
+    /** Drops the {@link #waiting} messages, and returns them. */
+    default List<Long> withdraw() {
+      return List.of();
+    }
+
+    /**
+     * Reports messages that the group will not receive.
+     *
+     * @param told called once within a step, after which the group passes the messages
+     */
+    default void missed(MissedMessages gap, Runnable told) {
+      told.run();
+    }
+
+    /** Reports that the group was deleted while this member was out of reach. */
+    default void ended(Failure reason) {}
 
     /** Returns why the member has just rejected a message; empty if it does not say. */
     default String lastFailure() {

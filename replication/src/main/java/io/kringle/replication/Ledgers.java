@@ -2,6 +2,7 @@ package io.kringle.replication;
 
 import io.kringle.Retention;
 import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.common.Result;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -14,7 +15,8 @@ import java.util.function.Consumer;
  * Replicated, linearizable append-only logs, each identified by a name and reachable from any node.
  * Items are numbered 1, 2, 3, …, without gaps or reuse despite failures; only a forced recovery or
  * a restore reuses numbers (see {@link LedgerEpochs}). The oldest items are trimmed according to
- * the ledger's {@link Retention}. A ledger needs no creation.
+ * the ledger's {@link Retention}, unless a reader {@linkplain #hold holds} them. A ledger needs no
+ * creation.
  *
  * <p>Call it within a step of the node. Each callback runs exactly once, in a later step.
  */
@@ -30,20 +32,56 @@ public interface Ledgers {
    */
   default void append(
       LedgerName ledger, Bytes payload, Duration timeout, Consumer<Result<Appended>> done) {
-    append(ledger, Optional.empty(), payload, timeout, done);
+    append(ledger, NewItem.of(payload), timeout, done);
   }
 
   /**
-   * Appends an item, unless any node has appended one with the same idempotency key; {@code done}
-   * then receives that item. A key is remembered while its item is retained and among the last 1
-   * 024.
+   * Appends an item, unless any node has appended one with the same idempotency key or outbox
+   * position; {@code done} then receives that item. A key is remembered for {@link
+   * io.kringle.common.Deduplication#MIN_WINDOW}, and while its item is retained and among the last
+   * 1 024.
+   *
+   * @param done as above; also {@code UNAVAILABLE} if its chunks have been removed, or its position
+   *     is stale
    */
-  void append(
+  void append(LedgerName ledger, NewItem item, Duration timeout, Consumer<Result<Appended>> done);
+
+  /**
+   * Stores the next chunk of an item that is too large for one log entry. The chunks of an upload
+   * that no item adopts are removed after ten minutes.
+   *
+   * @param upload a random number other than 0
+   * @param number from 0, in order
+   * @param done the number of stored chunks; or a failure as for {@link #append}
+   */
+  void addChunk(
       LedgerName ledger,
-      Optional<String> once,
-      Bytes payload,
+      long upload,
+      int number,
+      Bytes chunk,
       Duration timeout,
-      Consumer<Result<Appended>> done);
+      Consumer<Result<Integer>> done);
+
+  /** Reads a chunk, linearizably; the result is empty if it has been removed. */
+  void readChunk(
+      LedgerName ledger,
+      long upload,
+      int number,
+      Duration timeout,
+      Consumer<Result<Optional<Bytes>>> done);
+
+  /**
+   * Places, advances or releases a hold, which keeps the later items beyond the retention. At
+   * {@link Retention#backlogBytes}, appends fail with {@code UNAVAILABLE}, unless the ledger is set
+   * to drop items. Requests may be repeated, and arrive in any order within ten minutes.
+   */
+  void hold(LedgerName ledger, Hold hold, Duration timeout, Consumer<Result<HoldResult>> done);
+
+  /**
+   * Returns the backlogs that have half of their quota or are a day old, among the ledgers that
+   * this node leads. Their numbers may be a few minutes old.
+   */
+  List<Backlog> notableBacklogs();
 
   /**
    * Reads a page of items, linearizably.
@@ -65,8 +103,9 @@ public interface Ledgers {
   }
 
   /**
-   * Removes old items, and sets the retention. One call removes a bounded number of items; repeat
-   * it until {@link Summary#firstStored} has reached {@code before}. Numbers are not reused.
+   * Removes old items, even held ones, and sets the retention. One call removes a bounded number of
+   * items; repeat it until {@link Summary#firstStored} has reached {@code before}. Numbers are not
+   * reused.
    *
    * @param before a number that has once been the next one, so that it does not divide a batch
    * @param done as for {@link #retain}
@@ -133,8 +172,102 @@ public interface Ledgers {
     void onLeadershipChanged();
   }
 
+  /**
+   * An item to append.
+   *
+   * @param key the idempotency key
+   * @param position present if the item comes from an outbox; it replaces the key
+   * @param upload the upload whose chunks the item adopts, or 0. They count towards its size, and
+   *     are retained as long as it is
+   */
+  record NewItem(
+      Bytes payload, Optional<String> key, Optional<OutboxPosition> position, long upload) {
+    /** Returns a plain item. */
+    public static NewItem of(Bytes payload) {
+      return of(payload, Optional.empty());
+    }
+
+    /** Returns an item with an optional idempotency key. */
+    public static NewItem of(Bytes payload, Optional<String> key) {
+      return new NewItem(payload, key, Optional.empty(), 0);
+    }
+
+    /** Returns an item from an outbox. */
+    public static NewItem of(Bytes payload, OutboxPosition position) {
+      return new NewItem(payload, Optional.empty(), Optional.of(position), 0);
+    }
+
+    /** Returns a copy whose payload has been uploaded in chunks, and is replaced by a manifest. */
+    public NewItem uploaded(Bytes manifest, long number) {
+      return new NewItem(manifest, key, position, number);
+    }
+  }
+
   /** The number of an appended item, and its number of subscribers at the leader. */
   record Appended(long sequence, int audience) {}
+
+  /**
+   * A change of a hold.
+   *
+   * @param holder identifies the reader, and describes it in errors
+   * @param generation a higher one replaces the hold, an equal one can only advance it, and a lower
+   *     one has no effect
+   * @param after the last item that the reader no longer needs; empty to release the hold
+   * @param epoch the epoch in which that position was read
+   */
+  record Hold(String holder, long generation, Optional<Long> after, int epoch) {
+    private static final int MAX_HOLDER_LENGTH = 2_048;
+
+    /** Checks the ranges. */
+    public Hold {
+      Ranges.length("a holder", holder, MAX_HOLDER_LENGTH);
+      Ranges.number("a generation", generation);
+      after.ifPresent(position -> Ranges.number("a position", position));
+      Ranges.notNegative("an epoch", epoch);
+    }
+  }
+
+  /**
+   * The result of a change of a hold.
+   *
+   * @param generation that of the holder's hold at the ledger
+   * @param holders the number of holds of the ledger, including recently released ones
+   */
+  record HoldResult(Outcome outcome, long generation, int holders) {
+    /** Checks the ranges. */
+    public HoldResult {
+      Ranges.number("a generation", generation);
+      Ranges.count("holders", holders);
+    }
+
+    /** Whether the change is in effect. */
+    public enum Outcome {
+      APPLIED,
+      /** Only a higher generation can change the hold. */
+      STALE,
+      /** The ledger has no room for another holder. */
+      FULL
+    }
+  }
+
+  /**
+   * The items that the holder furthest behind still needs.
+   *
+   * @param bytes as {@link Retention#backlogBytes} counts them
+   * @param ageMillis the age of the oldest
+   */
+  record Backlog(
+      String ledger, String holder, long items, long bytes, long ageMillis, Retention retention) {
+    /** Whether the backlog has half of its quota. */
+    public boolean isLarge() {
+      return bytes >= retention.backlogBytes() / 2;
+    }
+
+    /** Whether the holder has not advanced past an item from a day ago. */
+    public boolean isAbandoned() {
+      return ageMillis >= Duration.ofDays(1).toMillis();
+    }
+  }
 
   /**
    * The extent of a ledger.
@@ -142,7 +275,7 @@ public interface Ledgers {
    * @param firstStored number of the oldest item on disk, which may be past its retention
    * @param first as in {@link Page}
    * @param last as in {@link Page}
-   * @param bytes the size of the retained payloads
+   * @param bytes the size of the retained payloads and their chunks
    * @param audience the number of subscribers at the leader
    */
   record Summary(
@@ -152,7 +285,8 @@ public interface Ledgers {
       long bytes,
       Retention retention,
       int audience,
-      LedgerEpochs epochs) {}
+      LedgerEpochs epochs,
+      Optional<Backlog> backlog) {}
 
   /** An item with its number, and its leader's time of day in milliseconds since 1970. */
   record Item(long sequence, Bytes payload, long time) {}

@@ -92,7 +92,6 @@ public final class SubscribeCommand implements Callable<Integer> {
         .param("durable", durable)
         .param("group", Optional.of(group).filter(name -> !name.isEmpty()))
         .param("max-attempts", maxAttempts)
-        .flag("acknowledge", durable.isPresent() || !group.isEmpty())
         .param("accept", acceptAnycast ? Optional.of("anycast") : Optional.empty())
         .header("Last-Event-ID", lastId);
   }

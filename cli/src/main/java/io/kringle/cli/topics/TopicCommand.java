@@ -32,8 +32,9 @@ public final class TopicCommand {
       name = "retain",
       description = {
         "Set how many messages a topic retains for late and returning subscribers.",
-        "When any limit is exceeded, the oldest messages are removed. An omitted limit is reset to"
-            + " its default."
+        "When any limit is exceeded, the oldest messages are removed, except for the backlog: those"
+            + " that a consumer group or durable subscription has not acknowledged. An omitted"
+            + " option is reset to its default."
       })
   static final class Retain implements Runnable {
     @Mixin private final ClientOptions node = new ClientOptions();
@@ -56,11 +57,27 @@ public final class TopicCommand {
     @Option(names = "--age", paramLabel = "TIME", description = "Maximum age. Default: 24h.")
     private Optional<Duration> age = Optional.empty();
 
+    @Option(
+        names = "--backlog-bytes",
+        paramLabel = "N",
+        description = "Quota of the backlog. Default: 1 GiB.")
+    private Optional<Long> backlogBytes = Optional.empty();
+
+    @Option(
+        names = "--drop-oldest",
+        description = "At the quota, drop the oldest messages instead of failing publishes.")
+    private boolean dropsOldest;
+
     @Override
     public void run() {
       items.ifPresent(number -> ArgumentChecks.atLeast(1, "--items", number));
       bytes.ifPresent(number -> ArgumentChecks.atLeast(1, "--bytes", number));
-      NodeRequest request = node.client().put(TopicPaths.RETENTION, topic);
+      backlogBytes.ifPresent(number -> ArgumentChecks.atLeast(1, "--backlog-bytes", number));
+      NodeRequest request =
+          node.client()
+              .put(TopicPaths.RETENTION, topic)
+              .param("backlog-bytes", backlogBytes)
+              .param("when-full", Optional.of("drop-oldest").filter(any -> dropsOldest));
       node.print(
           request.param("items", items).param("bytes", bytes).param("age", age),
           Retention.class,
@@ -70,13 +87,17 @@ public final class TopicCommand {
 
   @Command(
       description =
-          "Delete a durable subscription and disconnect its subscriber; exit 3 if it does not"
-              + " exist.")
+          "Delete a durable subscription or a consumer group, and free its backlog; exit 3 if it"
+              + " does not exist.")
   void forget(
       @Mixin ClientOptions node,
       @Parameters(paramLabel = "TOPIC", description = "The topic.") String topic,
-      @Parameters(paramLabel = "NAME", description = "The subscription.") String name) {
-    node.client().delete(TopicPaths.DURABLE, topic, name).send();
+      @Parameters(paramLabel = "NAME", description = "The subscription or group.") String name,
+      @Option(
+              names = "--group",
+              description = "NAME is a consumer group, which must have no members.")
+          boolean isGroup) {
+    node.client().delete(isGroup ? TopicPaths.GROUP : TopicPaths.DURABLE, topic, name).send();
   }
 
   @Command(description = "List the topics, with their sizes and the lag of their consumers.")

@@ -59,7 +59,14 @@ final class TopicFormatter {
   }
 
   static String retention(Retention limits) {
-    return "retention: %d messages, %d bytes, %s"
-        .formatted(limits.items(), limits.bytes(), DurationText.of(limits.age()));
+    return "retention: %d messages, %d bytes, %s\nbacklog: up to %s, then %s"
+        .formatted(
+            limits.items(),
+            limits.bytes(),
+            DurationText.of(limits.age()),
+            TextTable.size(limits.backlogBytes()),
+            limits.whenFull() == Retention.WhenFull.REJECT
+                ? "publishes fail"
+                : "the oldest messages are dropped");
   }
 }

@@ -53,12 +53,20 @@ final class BackupFormatTest {
   private static final Row HEAD =
       new Row(
           StorageKeys.ofLedger(LEDGER),
-          new LedgerHead(9, 3, 3, 12, 2, Retention.DEFAULT, LedgerEpochs.NONE));
+          new LedgerHead(
+              9, 3, 3, 12, 2, Retention.DEFAULT, LedgerEpochs.NONE, LedgerHead.NOT_HELD, 0));
   private static final Row MESSAGE =
       new Row(
           StorageKeys.ofItem(LEDGER, 3),
           new LedgerItems(
-              9, 3, List.of(new OpId(1, 2)), 500, 1_700, 8, List.of(Bytes.utf8("news"))));
+              9,
+              3,
+              List.of(new OpId(1, 2)),
+              500,
+              1_700,
+              8,
+              List.of(Bytes.utf8("news")),
+              Optional.empty()));
   private static final Row RECORD =
       new Row(
           "key",

@@ -66,6 +66,7 @@ class RoutePermissionsTest {
       POST /v1/topics/{topic}/anycast publish
       PUT /v1/topics/{topic}/retention -
       DELETE /v1/topics/{topic}/durable/{name...} -
+      DELETE /v1/topics/{topic}/groups/{group} -
       GET /v1/topics/{topic}/groups/{group}/dead-letters read
       POST /v1/topics/{topic}/groups/{group}/dead-letters publish
       POST /v1/services/{service}/{key...} publish

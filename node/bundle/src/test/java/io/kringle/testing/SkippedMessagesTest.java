@@ -32,13 +32,18 @@ final class SkippedMessagesTest {
   }
 
   @Test
-  void aGroupLogsTheMessagesThatRetentionHasRemoved() {
+  void aGroupLogsTheMessagesThatItsTopicHasDropped() {
     log.start();
     logger.setLevel(Level.WARN);
     logger.addAppender(log);
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {
       KringleTopics topics = ring.node(0).topics();
-      topics.setRetention("news", new Retention(5, 1 << 20, Duration.ofDays(1))).await();
+      topics
+          .setRetention(
+              "news",
+              new Retention(5, 1 << 20, Duration.ofDays(1))
+                  .backlog(1, Retention.WhenFull.DROP_OLDEST))
+          .await();
       topics.join("news", "all", message -> {}, GroupOptions.DEFAULT).await().close();
       ring.run(MINUTE);
       IntStream.range(0, 20).forEach(i -> topics.publish("news", "text").await());

@@ -62,7 +62,8 @@ final class BackupVerifierTest {
     LedgerHead none = LedgerHead.NONE;
     return new Row(
         StorageKeys.ofLedger(LOW),
-        new LedgerHead(0, first, last, 0, 0, none.retention(), none.epochs()));
+        new LedgerHead(
+            0, first, last, 0, 0, none.retention(), none.epochs(), LedgerHead.NOT_HELD, 0));
   }
 
   private static Row messages(Id ledger, long first, int count) {
@@ -75,7 +76,8 @@ final class BackupVerifierTest {
             0,
             0,
             0,
-            Collections.nCopies(count, Bytes.utf8("m"))));
+            Collections.nCopies(count, Bytes.utf8("m")),
+            Optional.empty()));
   }
 
   private static Row item(String key) {

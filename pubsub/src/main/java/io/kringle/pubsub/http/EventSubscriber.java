@@ -1,5 +1,6 @@
 package io.kringle.pubsub.http;
 
+import io.kringle.GroupOptions;
 import io.kringle.KringleException;
 import io.kringle.MissedMessages;
 import io.kringle.TopicHandler;
@@ -19,6 +20,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * Forwards a topic's messages to an HTTP client as server-sent events. A message counts as handled
  * when the connection has sent it or, with acknowledgements, when the client has acknowledged it.
  * The buffer of the subscription therefore bounds the backlog of a slow client.
+ *
+ * <p>The node cannot see which message a member of a group is handling, so only the oldest
+ * unacknowledged one can time out. If the client has acknowledged nothing in that time, it is stuck
+ * or gone, and its stream ends.
  */
 final class EventSubscriber implements TopicHandler {
   /** A stream with more bytes in its queue declines anycasts. */
@@ -29,6 +34,10 @@ final class EventSubscriber implements TopicHandler {
   private final TopicJson.Accepted anycastReply;
   private final SubscriptionQuery options;
   private final UnacknowledgedMessages unacknowledged;
+  private final CompletableFuture<Void> stalled = new CompletableFuture<>();
+
+  /** Whether the timeout of a message is running. Guarded by this. */
+  private boolean isTiming;
 
   EventSubscriber(TopicJson.Accepted anycastReply, SubscriptionQuery options, int buffer) {
     this.anycastReply = anycastReply;
@@ -44,6 +53,18 @@ final class EventSubscriber implements TopicHandler {
 
   UnacknowledgedMessages unacknowledged() {
     return unacknowledged;
+  }
+
+  /** Completes when the client of a group has stopped acknowledging. */
+  CompletionStage<Void> stalled() {
+    return stalled;
+  }
+
+  /** Returns the options for the group, which leaves the timeouts to this class if it has them. */
+  GroupOptions groupOptions() {
+    return options.isAcknowledged()
+        ? options.join().ackTimeout(GroupOptions.MAX_ACK_TIMEOUT)
+        : options.join();
   }
 
   @Override
@@ -81,27 +102,49 @@ final class EventSubscriber implements TopicHandler {
     if (!options.isAcknowledged()) {
       return put(event(message));
     }
-    return unacknowledged
-        .pending(message.sequence())
-        .orElseGet(() -> send(message))
-        .exceptionally(
-            timeout -> {
-              throw new ClientFailureException(
-                  "the client did not acknowledge the message in time");
-            });
+    return unacknowledged.pending(message.sequence()).orElseGet(() -> send(message));
   }
 
   private CompletableFuture<Void> send(TopicMessage message) {
     CompletableFuture<Void> acknowledged = unacknowledged.add(message.sequence());
     if (!acknowledged.isDone()) {
-      CompletionStage<Void> sent = put(event(message));
+      put(event(message));
       if (options.group().isPresent()) {
-        // The timeout starts when the message is sent. Until then, this stream does not resend it.
-        long timeout = options.join().ackTimeout().toMillis();
-        var unused = sent.thenRun(() -> acknowledged.orTimeout(timeout, TimeUnit.MILLISECONDS));
+        timeOldest();
       }
     }
     return acknowledged;
+  }
+
+  private void timeOldest() {
+    CompletableFuture<Void> oldest;
+    synchronized (this) {
+      oldest = isTiming || stalled.isDone() ? null : unacknowledged.oldest().orElse(null);
+      isTiming |= oldest != null;
+    }
+    if (oldest != null) {
+      long before = unacknowledged.acknowledgements();
+      var unused =
+          oldest
+              .copy()
+              .orTimeout(options.join().ackTimeout().toMillis(), TimeUnit.MILLISECONDS)
+              .whenComplete((acknowledged, timeout) -> timed(oldest, before));
+    }
+  }
+
+  private void timed(CompletableFuture<Void> oldest, long acknowledgementsBefore) {
+    boolean hasTimedOut =
+        !oldest.isDone()
+            && oldest.completeExceptionally(
+                new ClientFailureException("the client did not acknowledge the message in time"));
+    if (hasTimedOut && unacknowledged.acknowledgements() == acknowledgementsBefore) {
+      stalled.complete(null);
+      events.end();
+    }
+    synchronized (this) {
+      isTiming = false;
+    }
+    timeOldest();
   }
 
   @Override

@@ -47,7 +47,10 @@ record SubscriptionQuery(
     Parameters query = request.query();
     Optional<String> group = query.text("group");
     Optional<String> durable = query.text("durable");
-    boolean isAcknowledged = query.flag("acknowledge");
+    boolean isAcknowledged =
+        query.text("acknowledge").isPresent()
+            ? query.flag("acknowledge")
+            : group.isPresent() || durable.isPresent();
     if (group.isPresent() && durable.isPresent()) {
       throw badRequest(
           "specify the parameter 'group' or 'durable', but not both: a consumer group already"

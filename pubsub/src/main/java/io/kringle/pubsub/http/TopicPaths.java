@@ -9,7 +9,8 @@ public final class TopicPaths {
   public static final String ANYCAST = TOPIC + "/anycast";
   public static final String RETENTION = TOPIC + "/retention";
   public static final String DURABLE = TOPIC + "/durable/{name...}";
-  public static final String DEAD_LETTERS = TOPIC + "/groups/{group}/dead-letters";
+  public static final String GROUP = TOPIC + "/groups/{group}";
+  public static final String DEAD_LETTERS = GROUP + "/dead-letters";
   public static final String BROADCAST = "/v1/broadcast";
 
   private TopicPaths() {}

@@ -68,6 +68,8 @@ public final class TopicRoutes implements RouteProvider {
           "round-robin",
           AnycastOptions.Order.ROUND_ROBIN);
 
+  private static final Map<String, Retention.WhenFull> POLICIES =
+      Map.of("reject", Retention.WhenFull.REJECT, "drop-oldest", Retention.WhenFull.DROP_OLDEST);
   private static final Map<String, Body> EVENTS =
       Map.of(
           "subscribed",
@@ -160,12 +162,20 @@ public final class TopicRoutes implements RouteProvider {
                 TopicPaths.RETENTION,
                 ADMIN,
                 "sets the [retention](#retention) of a topic")
-            .parameters(integer("items"), integer("bytes"), duration("age"))
+            .parameters(
+                integer("items"),
+                integer("bytes"),
+                duration("age"),
+                integer("backlog-bytes"),
+                choice("when-full", POLICIES.keySet()))
             .returns(Retention.class)
             .to(TopicRoutes::setRetention),
         delete("deleteSubscription", TopicPaths.DURABLE, ADMIN, "deletes a durable subscription")
             .statuses(204, 404)
             .to(TopicRoutes::deleteSubscription),
+        delete("deleteGroup", TopicPaths.GROUP, ADMIN, "deletes a consumer group without members")
+            .statuses(204, 404, 409)
+            .to(TopicRoutes::deleteGroup),
         get(
                 "listDeadLetters",
                 TopicPaths.DEAD_LETTERS,
@@ -254,11 +264,16 @@ public final class TopicRoutes implements RouteProvider {
     long bytes = query.number("bytes").orElse(Retention.DEFAULT.bytes());
     Duration age =
         query.duration("age", Retention.MIN_AGE, Retention.MAX_AGE).orElse(Retention.DEFAULT.age());
+    long quota = query.number("backlog-bytes").orElse(Retention.DEFAULT.backlogBytes());
+    Retention.WhenFull policy =
+        query
+            .choice("when-full", "reject or drop-oldest", POLICIES)
+            .orElse(Retention.DEFAULT.whenFull());
     return ok(
         request
             .node()
             .topics()
-            .setRetention(topic, validated(() -> new Retention(items, bytes, age))));
+            .setRetention(topic, validated(() -> new Retention(items, bytes, age, quota, policy))));
   }
 
   private static CompletionStage<Response> deleteSubscription(
@@ -266,6 +281,13 @@ public final class TopicRoutes implements RouteProvider {
     return noContentOr404(
         request.node().topics().deleteSubscription(topic, name),
         "'" + topic + "' has no durable subscription '" + name + "'");
+  }
+
+  private static CompletionStage<Response> deleteGroup(
+      Request request, String topic, String group) {
+    return noContentOr404(
+        ProblemException.conflicting(request.node().topics().deleteGroup(topic, group)),
+        "'" + topic + "' has no consumer group '" + group + "'");
   }
 
   private static CompletionStage<Response> deadLetters(

@@ -70,7 +70,7 @@ final class TopicStreams {
     CompletionStage<Opened> opened =
         options.group().isPresent()
             ? topics
-                .join(topic, options.group().get(), subscriber, options.join())
+                .join(topic, options.group().get(), subscriber, subscriber.groupOptions())
                 .thenApply(member -> new Opened(joined(options.group(), ackPath), member::leave))
             : topics
                 .subscribe(topic, subscriber, options.subscribe().buffer(buffer, slot.bytes()))
@@ -81,6 +81,9 @@ final class TopicStreams {
               if (failure != null) {
                 release.run();
                 subscriber.events().end();
+              } else {
+                // The stream itself ends only once the client has read what is queued.
+                var unused = subscriber.stalled().thenRun(stream.cancel());
               }
             })
         .thenApply(

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The topic messages that an HTTP subscriber has not acknowledged yet, in the order of sending.
@@ -18,6 +19,8 @@ final class UnacknowledgedMessages {
 
   /** Messages that were acknowledged after the caller had withdrawn them. Guarded by this. */
   private final Set<Long> late;
+
+  private final AtomicLong acknowledgements = new AtomicLong();
 
   /**
    * Beyond {@code max}, the oldest message is dropped. The maximum must exceed the concurrency of
@@ -49,6 +52,16 @@ final class UnacknowledgedMessages {
     return Optional.ofNullable(waiting.get(sequence)).filter(earlier -> !earlier.isDone());
   }
 
+  /** Returns the future of the message that has waited longest. */
+  synchronized Optional<CompletableFuture<Void>> oldest() {
+    return waiting.values().stream().filter(each -> !each.isDone()).findFirst();
+  }
+
+  /** Returns the number of messages that the client has acknowledged so far. */
+  long acknowledgements() {
+    return acknowledgements.get();
+  }
+
   /** Acknowledges a message; returns 1, or 0 if it was not waiting. */
   int acknowledge(long sequence) {
     return complete(takeOne(sequence));
@@ -76,6 +89,7 @@ final class UnacknowledgedMessages {
   private int complete(Map<Long, CompletableFuture<Void>> acknowledged) {
     acknowledged.forEach(
         (sequence, one) -> {
+          acknowledgements.incrementAndGet();
           if (!one.complete(null)) {
             addLate(sequence);
           }

@@ -61,6 +61,11 @@ public sealed interface ConsumerMessage extends Message {
       Ranges.notNegative("epoch", epoch);
     }
 
+    /** Returns the number up to which no message will be delivered again. */
+    public long settled() {
+      return aside.stream().mapToLong(message -> message.sequence() - 1).reduce(low, Math::min);
+    }
+
     /** Returns this offset in the topic's latest epoch, without the numbers that were reused. */
     public CommittedOffset in(LedgerEpochs epochs) {
       long kept = epochs.lastKeptOf(epoch);
@@ -98,14 +103,25 @@ public sealed interface ConsumerMessage extends Message {
   }
 
   /**
-   * The stored record of a recently deleted durable subscription. It acts as the holder, so only a
-   * subscriber that has seen it can create the subscription again.
+   * The stored record of a recently deleted consumer. Only a subscriber or member that has seen it
+   * can create the consumer again; for a durable subscription, it acts as the holder.
    *
    * @param number random, like that of a subscriber
    * @param time the collection's clock at the deletion, in milliseconds
    */
   record SubscriptionTombstone(long number, long time) implements ConsumerMessage {
     public static final String KEY = "tombstone";
+  }
+
+  /**
+   * The stored record of a consumer's hold on the messages of its topic.
+   *
+   * @param generation rises when the consumer is deleted or created, so that a late request of its
+   *     predecessor has no effect on the topic
+   */
+  record HoldState(IndexEntry consumer, long generation, boolean isReleased)
+      implements ConsumerMessage {
+    public static final String KEY = "hold";
   }
 
   /**
@@ -156,8 +172,13 @@ public sealed interface ConsumerMessage extends Message {
     }
   }
 
-  /** Deletes a durable subscription, or a group without members. */
-  record DeleteConsumer(IndexEntry consumer)
+  /**
+   * Deletes a durable subscription, or a group without members.
+   *
+   * @param hasBacklog whether the topic is known to hold messages for it. After a restore, it may
+   *     do so for a consumer that has no offset
+   */
+  record DeleteConsumer(IndexEntry consumer, boolean hasBacklog)
       implements ConsumerMessage, LeaderRequest<ConsumerDeleted> {}
 
   /** The response to {@link DeleteConsumer}; a group with members {@code isKept}. */

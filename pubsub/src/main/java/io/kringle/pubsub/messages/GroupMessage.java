@@ -21,13 +21,16 @@ public sealed interface GroupMessage extends Message {
    * @param profile present if the node is a client
    * @param member the member's number on its node
    * @param serial rises with each report of the member, so that a copy is not applied again
-   * @param startAfter the offset for a new group, or {@link #FROM_NOW}
+   * @param startAfter the offset for a new group, {@link #FROM_NOW} or {@link #FROM_OLDEST}
+   * @param replaces the number of the deletion that a new member has seen, if any
+   * @param concurrency 0 while the member is stuck
    * @param leaving whether the member is leaving and returns its messages
    * @param epoch the topic's epoch, to which the following numbers refer
    * @param inFlight the unacknowledged messages
    * @param delayed those of them that had to wait for the handler, whose timeouts start again
    * @param done the acknowledgements that are not known to be committed
    * @param returned the messages that the member could not handle
+   * @param declined the messages that it gives back without a failed attempt
    * @param reasons why those of them have failed that had their last attempt
    * @param attempts the maximum number of deliveries of a message
    * @param pauseMillis the mean delay after the first failure
@@ -39,6 +42,7 @@ public sealed interface GroupMessage extends Message {
       long member,
       long serial,
       long startAfter,
+      long replaces,
       int concurrency,
       long ackTimeoutMillis,
       boolean leaving,
@@ -47,12 +51,16 @@ public sealed interface GroupMessage extends Message {
       List<Long> delayed,
       List<Long> done,
       List<Long> returned,
+      List<Long> declined,
       List<FailureReason> reasons,
       int attempts,
       long pauseMillis)
       implements GroupMessage, LeaderRequest<ReportAck> {
     /** Starts a new group with the next published message. */
     public static final long FROM_NOW = -1;
+
+    /** Starts a new group with the oldest retained message. */
+    public static final long FROM_OLDEST = -2;
 
     /** Further failures wait for the next report. */
     public static final int MAX_REASONS = 128;
@@ -61,7 +69,7 @@ public sealed interface GroupMessage extends Message {
     private static final int MAX_NUMBERS = 1 << 16;
 
     public MemberReport {
-      Ranges.within("startAfter", startAfter, FROM_NOW, Ranges.MAX_NUMBER);
+      Ranges.within("startAfter", startAfter, FROM_OLDEST, Ranges.MAX_NUMBER);
       Ranges.within("concurrency", concurrency, 0, GroupOptions.MAX_CONCURRENCY);
       Ranges.millis("ackTimeoutMillis", ackTimeoutMillis);
       Ranges.notNegative("epoch", epoch);
@@ -69,6 +77,7 @@ public sealed interface GroupMessage extends Message {
       delayed = numbers("delayed", delayed);
       done = numbers("done", done);
       returned = numbers("returned", returned);
+      declined = numbers("declined", declined);
       reasons = Ranges.atMost("reasons", MAX_REASONS, reasons);
       Ranges.within("attempts", attempts, 1, GroupOptions.MAX_ATTEMPTS);
       Ranges.millis("pauseMillis", pauseMillis);
@@ -100,8 +109,24 @@ public sealed interface GroupMessage extends Message {
     }
   }
 
-  /** Confirms the membership, and that the reported acknowledgements are committed. */
-  record ReportAck() implements GroupMessage {}
+  /**
+   * Confirms the membership, and that the reported acknowledgements are committed.
+   *
+   * @param deletion unless it is {@link ConsumerMessage#NOBODY}, the group has been deleted and the
+   *     report has had no effect
+   */
+  record ReportAck(long deletion) implements GroupMessage {}
+
+  /**
+   * Tells a member of messages that its group will not receive. The response is a {@link
+   * DeliverAck}, once the member's handler has been told.
+   */
+  record GapNotice(GroupName name, long member, long from, long count) implements GroupMessage {
+    public GapNotice {
+      Ranges.number("from", from);
+      Ranges.number("count", count);
+    }
+  }
 
   /**
    * Delivers a message to a member.
@@ -115,6 +140,17 @@ public sealed interface GroupMessage extends Message {
       implements GroupMessage {
     public Deliver {
       Ranges.within("delivery", delivery, 1, Integer.MAX_VALUE);
+    }
+  }
+
+  /**
+   * Tells the dispatcher of acknowledgements while the member's report waits for a commit, so that
+   * it can deliver further messages. It may be lost, since the next report repeats them.
+   */
+  record Handled(GroupName name, long member, int epoch, List<Long> sequences)
+      implements GroupMessage {
+    public Handled {
+      sequences = MemberReport.numbers("sequences", sequences);
     }
   }
 

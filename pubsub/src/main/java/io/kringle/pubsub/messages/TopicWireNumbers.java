@@ -4,8 +4,8 @@ import io.kringle.pubsub.GroupName;
 import io.kringle.ring.Schema;
 
 /**
- * Assigns the ids that identify publish/subscribe message types on the wire: 200 to 249, 453 and
- * 454.
+ * Assigns the ids that identify publish/subscribe message types on the wire: 200 to 249, 453, 454,
+ * and 464 to 468.
  */
 public final class TopicWireNumbers {
   private TopicWireNumbers() {}
@@ -64,6 +64,11 @@ public final class TopicWireNumbers {
         .addCarried(248, ConsumerMessage.DeleteConsumer.class)
         .addCarried(249, ConsumerMessage.ConsumerDeleted.class)
         .add(453, ConsumerMessage.LastFailure.class)
-        .add(454, GroupMessage.FailureReason.class);
+        .add(454, GroupMessage.FailureReason.class)
+        .addCarried(464, ConsumerMessage.HoldState.class)
+        .addCarried(465, GroupMessage.GapNotice.class)
+        .addCarried(466, TreeMessage.Crowded.class)
+        .addCarried(467, TreeMessage.NoRoom.class)
+        .addCarried(468, GroupMessage.Handled.class);
   }
 }

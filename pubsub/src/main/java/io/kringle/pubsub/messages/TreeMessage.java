@@ -32,11 +32,34 @@ public sealed interface TreeMessage extends Message {
    *
    * @param below the number of subscribers in the child's subtree
    * @param rootOnly whether only the root may adopt the child
+   * @param isFallback whether the child is a client that has been told of a {@link Crowded} member
    */
-  record JoinTree(String topic, Peer child, int below, boolean rootOnly) implements TreeMessage {
+  record JoinTree(String topic, Peer child, int below, boolean rootOnly, boolean isFallback)
+      implements TreeMessage {
     public JoinTree {
       Names.check(topic);
       checkSubscribers("below", below);
+    }
+
+    /** Creates a first request. */
+    public JoinTree(String topic, Peer child, int below, boolean rootOnly) {
+      this(topic, child, below, rootOnly, false);
+    }
+  }
+
+  /**
+   * Tells a client that the sender serves enough clients of the topic, so that it tries another.
+   */
+  record Crowded(String topic) implements TreeMessage {
+    public Crowded {
+      Names.check(topic);
+    }
+  }
+
+  /** Tells a joining node that the way to the root ends at a node with too many topics. */
+  record NoRoom(String topic, String reason) implements TreeMessage {
+    public NoRoom {
+      Names.check(topic);
     }
   }
 

@@ -10,17 +10,18 @@ import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.messages.ConsumerMessage.ConsumerDeleted;
 import io.kringle.pubsub.messages.ConsumerMessage.ConsumerState;
 import io.kringle.pubsub.messages.ConsumerMessage.DeleteConsumer;
+import io.kringle.pubsub.messages.ConsumerMessage.HoldState;
 import io.kringle.pubsub.messages.ConsumerMessage.Holder;
 import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
 import io.kringle.pubsub.messages.ConsumerMessage.SubscriptionTombstone;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
-import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.pubsub.protocol.durable.CommitValidator;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.group.GroupDispatcher;
 import io.kringle.pubsub.protocol.group.SharedGroups;
+import io.kringle.pubsub.protocol.support.BacklogHold;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.service.CollectionView;
@@ -43,7 +44,9 @@ import java.util.Optional;
  *       leader commits nothing.
  *   <li>Only the holder of a durable subscription commits its offset, which never goes back within
  *       an epoch of the topic. A takeover stores the holder and the offset together.
- *   <li>A commit that was sent before a deletion does not undo it while the tombstone lasts.
+ *   <li>A commit or report that was sent before a deletion does not undo it while the tombstone
+ *       lasts.
+ *   <li>A subscriber is confirmed only once the topic holds its messages.
  * </ul>
  */
 final class ConsumerLeader implements ServiceState {
@@ -68,14 +71,17 @@ final class ConsumerLeader implements ServiceState {
   private final SharedGroups groups;
   private final DurableSubscriptions durables;
   private final CommitValidator validator;
+  private final BacklogHold hold;
   private final long createdAt;
   private Optional<GroupDispatcher> dispatcher = Optional.empty();
 
   private ConsumerLeader(
+      TopicsContext topics,
       ServiceContext context,
       SharedGroups groups,
       DurableSubscriptions durables,
       CommitValidator validator) {
+    this.hold = new BacklogHold(topics, context);
     this.context = context;
     this.groups = groups;
     this.durables = durables;
@@ -87,20 +93,24 @@ final class ConsumerLeader implements ServiceState {
     CommitValidator validator = new CommitValidator(topics);
     ReplicatedService.of(
             ConsumerMessage.KIND,
-            context -> new ConsumerLeader(context, groups, durables, validator))
+            context -> new ConsumerLeader(topics, context, groups, durables, validator))
         .async(MemberReport.class, ConsumerLeader::report)
         .async(Commit.class, ConsumerLeader::commit)
         .query(ReadConsumer.class, (leader, read) -> Result.ok(leader.state()))
         .command(DeleteConsumer.class, ConsumerLeader::delete)
         .describedAs(items -> "the offset of a consumer group or durable subscription")
         // The holder and the tombstone belong to the original ring.
-        .onRestore((key, item) -> Optional.of(item).filter(any -> key.equals(CommittedOffset.KEY)))
+        .onRestore(
+            (key, item) ->
+                Optional.of(item)
+                    .filter(any -> key.equals(CommittedOffset.KEY) || key.equals(HoldState.KEY)))
         .start(topics.services());
   }
 
   @Override
   public void prefetch(LeaderRequest<?> request, ItemPrefetcher items) {
-    if (!(request instanceof MemberReport) || isIdle()) {
+    if (!(request instanceof MemberReport) || !isDispatching()) {
+      items.item(HoldState.KEY);
       items.item(CommittedOffset.KEY);
       items.item(Holder.KEY);
       items.item(SubscriptionTombstone.KEY);
@@ -108,13 +118,17 @@ final class ConsumerLeader implements ServiceState {
   }
 
   private void report(MemberReport report, OpenRequest<ReportAck> open) {
-    if (isIdle() && report.leaving() && offset().isEmpty()) {
-      // A late copy must not bring a deleted group back.
-      open.respond(new ReportAck());
-      return;
+    if (!isDispatching() && offset().isEmpty()) {
+      long deletion = holderNumber();
+      if (report.leaving()
+          || (deletion != ConsumerMessage.NOBODY && deletion != report.replaces())) {
+        // A late copy must not bring a deleted group back.
+        open.respond(new ReportAck(report.leaving() ? ConsumerMessage.NOBODY : deletion));
+        return;
+      }
     }
-    if (isIdle()) {
-      dispatcher = groups.newDispatcher(context, report);
+    if (!isDispatching()) {
+      dispatcher = groups.newDispatcher(context, hold, report);
       dispatcher.ifPresent(started -> started.begin(offset(), report.startAfter()));
     }
     dispatcher.ifPresentOrElse(
@@ -123,7 +137,7 @@ final class ConsumerLeader implements ServiceState {
 
   private void commit(Commit commit, OpenRequest<CommitResult> open) {
     if (!advances(commit)) {
-      open.complete(store(commit));
+      respond(commit, store(commit), open);
       return;
     }
     String token = context.tokens().caller();
@@ -133,11 +147,26 @@ final class ConsumerLeader implements ServiceState {
           Runnable complete =
               () -> {
                 if (open.isOpen()) {
-                  context.tokens().runAs(token, () -> open.complete(verdict.then(this::store)));
+                  context
+                      .tokens()
+                      .runAs(token, () -> respond(commit, verdict.then(this::store), open));
                 }
               };
           context.whenLoaded(this::state, () -> context.guard(complete));
         });
+  }
+
+  private void respond(Commit commit, Result<CommitResult> stored, OpenRequest<CommitResult> open) {
+    boolean isNew =
+        commit.replaces() != commit.subscriber()
+            && stored.equals(Result.ok(new CommitResult(commit.subscriber())));
+    if (isNew) {
+      hold.place(
+          commit.consumer(),
+          failure -> open.complete(failure.map(Result::<CommitResult>failed).orElse(stored)));
+    } else {
+      open.complete(stored);
+    }
   }
 
   private boolean advances(Commit commit) {
@@ -161,6 +190,7 @@ final class ConsumerLeader implements ServiceState {
       batch.put(
           CommittedOffset.KEY,
           new CommittedOffset(commit.offset(), List.of(), List.of(), true, commit.epoch()));
+      hold.advance();
     }
     if (offset().isEmpty()) {
       batch.markAddsStoredData();
@@ -184,21 +214,20 @@ final class ConsumerLeader implements ServiceState {
       return Result.ok(new ConsumerDeleted(true, true));
     }
     boolean wasActive = offset().filter(stored -> !stored.isQuiet()).isPresent();
-    if (isIdle() && wasActive && context.now() - createdAt < REPORT_NANOS) {
+    if (!isDispatching() && wasActive && context.now() - createdAt < REPORT_NANOS) {
       return Result.failed(MAY_HAVE_MEMBERS);
     }
     end();
-    if (offset().isEmpty()) {
+    if (offset().isEmpty() && !request.hasBacklog()) {
       return Result.ok(new ConsumerDeleted(false, false));
     }
     Optional<Holder> former = holder();
     CollectionView.WriteBatch batch = context.items().batch();
     batch.remove(CommittedOffset.KEY);
     batch.remove(Holder.KEY);
-    if (request.consumer().kind() == Kind.DURABLE) {
-      long number = 1 + context.random().nextLong(Long.MAX_VALUE);
-      batch.put(SubscriptionTombstone.KEY, new SubscriptionTombstone(number, context.time()));
-    }
+    long number = 1 + context.random().nextLong(Long.MAX_VALUE);
+    batch.put(SubscriptionTombstone.KEY, new SubscriptionTombstone(number, context.time()));
+    hold.release(request.consumer(), batch);
     Result<ConsumerDeleted> result =
         context.items().change(batch, new ConsumerDeleted(true, false));
     if (result.isOk()) {
@@ -242,6 +271,7 @@ final class ConsumerLeader implements ServiceState {
   @Override
   public void sweep() {
     context.whenLoaded(this::tombstone, () -> tombstone().ifPresent(this::expire));
+    hold.sweep();
   }
 
   /** If the change is rejected, the next sweep repeats it. */
@@ -261,7 +291,11 @@ final class ConsumerLeader implements ServiceState {
 
   @Override
   public boolean isIdle() {
-    return dispatcher.map(GroupDispatcher::hasEnded).orElse(true);
+    return !isDispatching() && hold.isIdle();
+  }
+
+  private boolean isDispatching() {
+    return dispatcher.filter(current -> !current.hasEnded()).isPresent();
   }
 
   /** The dispatchers have a budget of their own. */

@@ -19,7 +19,6 @@ import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.protocol.admin.TopicIndex;
-import io.kringle.pubsub.protocol.support.MessageChunks;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.ring.Peer;
@@ -65,20 +64,27 @@ public final class TopicPermissions {
 
   private static void ledgers(Schema schema) {
     schema
-        .allowFromClients(LedgerMessage.Add.class, add -> ledger(add.name(), PUBLISH))
+        .allowFromClients(LedgerMessage.Add.class, TopicPermissions::publish)
         .allowFromClients(
             LedgerMessage.AddAll.class,
-            all -> Requirement.each(all.adds(), add -> ledger(add.name(), PUBLISH)))
+            all -> Requirement.each(all.adds(), TopicPermissions::publish))
+        .allowFromClients(LedgerMessage.AddChunk.class, add -> ledger(add.name(), PUBLISH))
+        .allowFromClients(LedgerMessage.ReadChunk.class, read -> ledger(read.name(), READ, WORK))
         .allowFromClients(LedgerMessage.Retain.class, retain -> ledger(retain.name(), ADMIN))
         .allowFromClients(LedgerMessage.ReadLedger.class, read -> ledger(read.name(), READ, WORK))
         .allowFromClients(
             LedgerMessage.DescribeLedger.class, describe -> ledger(describe.name(), READ, MONITOR));
   }
 
-  /** A topic has two ledgers: that of its messages, and that of their chunks. */
+  /** A forged position would make the topic drop the messages of an entity. */
+  private static Requirement publish(LedgerMessage.Add add) {
+    return ledger(add.name(), PUBLISH)
+        .and(rule("without an outbox", sender -> add.positions().isEmpty()));
+  }
+
   private static Requirement ledger(LedgerName name, Role... roles) {
     String topic = name.parts().get(name.parts().size() - 1);
-    boolean isOfTopic = name.parts().size() == 1 || name.equals(MessageChunks.ledger(topic));
+    boolean isOfTopic = name.parts().size() == 1;
     return topic(topic, roles).and(rule("for the ledger of a topic", sender -> isOfTopic));
   }
 
@@ -91,6 +97,8 @@ public final class TopicPermissions {
                 in(report.collection())
                     .and(Requirement.from(report.node()))
                     .and(topic(report.name().topic(), WORK)))
+        .allowFromClients(
+            GroupMessage.Handled.class, handled -> topic(handled.name().topic(), WORK))
         .allowFromClients(
             ConsumerMessage.Commit.class,
             commit -> Requirement.from(commit.node()).and(consumer(commit.consumer(), WORK)))

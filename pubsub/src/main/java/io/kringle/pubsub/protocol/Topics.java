@@ -1,23 +1,25 @@
 package io.kringle.pubsub.protocol;
 
 import io.kringle.AnycastOptions;
+import io.kringle.Finding;
 import io.kringle.GroupOptions;
 import io.kringle.ManycastReplies;
 import io.kringle.Names;
 import io.kringle.PublishResult;
 import io.kringle.Retention;
 import io.kringle.SubscribeOptions;
-import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.node.spi.Envelope;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
+import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.messages.TreeMessage.Adopt;
 import io.kringle.pubsub.messages.TreeMessage.FetchRequest;
@@ -49,6 +51,8 @@ import io.kringle.pubsub.protocol.tree.TopicTable;
 import io.kringle.pubsub.protocol.tree.TreeJoins;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
+import io.kringle.replication.Ledgers.NewItem;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
@@ -73,7 +77,9 @@ import java.util.function.Consumer;
  * parent with {@link TopicsConfig#fanOut} children pushes further joins down (section 3.3.3).
  *
  * <p>A client is always a leaf, and talks only to its parent and to the leaders of ledgers. It
- * joins at the owner of its own id, which spreads the clients over the members.
+ * joins on its way to the root too, so a topic with few subscribers takes memory on few nodes. If
+ * that member is crowded, it joins at the owner of its own id, which spreads the clients over the
+ * members.
  *
  * <p>Each node accepts messages in order and once. It detects a gap from the next message or the
  * parent's heartbeat, and fetches the missing messages from its ancestors. The root reads them from
@@ -110,7 +116,7 @@ public final class Topics implements TopicOperations {
             config,
             new TopicsCounters(),
             new PageFetcher(ledgers, config.publishTimeout()),
-            new MessageChunks(ledgers, config.publishTimeout()),
+            new MessageChunks(ledgers, world.random(), config.publishTimeout()),
             new ChildSender(world),
             new CachedPayloads(services.memory()));
     this.durables = new DurableSubscriptions(context);
@@ -144,10 +150,9 @@ public final class Topics implements TopicOperations {
     if (!isName(topic, done) || !isName(options.durable().orElse(topic), done)) {
       return;
     }
-    TopicNode found = topics.findOrCreate(topic, FairShare.ANONYMOUS);
+    TopicNode found = topics.findOrCreate(topic);
     if (found == null) {
-      String full = "this node already has the maximum of " + topics.size() + " topics";
-      context.fail(done, Failure.Kind.OVERLOADED, full);
+      context.fail(done, Failure.Kind.OVERLOADED, topics.describeLimit(FairShare.ANONYMOUS));
       return;
     }
     found.subscribers().add(subscriber, options, done);
@@ -162,15 +167,8 @@ public final class Topics implements TopicOperations {
     if (isName(topic, done)) {
       context
           .retain(LedgerName.of(topic), retention)
-          .then(kept -> retainChunks(topic, kept))
           .start(result -> context.later(() -> done.accept(result)));
     }
-  }
-
-  /** Applies the topic's byte and age limits to its chunk ledger. */
-  private Async<Retention> retainChunks(String topic, Retention kept) {
-    Retention chunks = new Retention(MessageChunks.MAX_RETAINED_CHUNKS, kept.bytes(), kept.age());
-    return context.retain(MessageChunks.ledger(topic), chunks).map(also -> kept);
   }
 
   @Override
@@ -182,14 +180,28 @@ public final class Topics implements TopicOperations {
     if (once.filter(key -> key.isEmpty() || key.length() > MAX_KEY_LENGTH).isPresent()) {
       String violation = "the key of a message must have 1 to " + MAX_KEY_LENGTH + " characters";
       context.fail(done, Failure.Kind.INVALID, violation);
-    } else if (fits(payload, MAX_MESSAGE_BYTES, done)) {
+    } else {
+      append(topic, NewItem.of(payload, once), done);
+    }
+  }
+
+  /** Publishes a message from an outbox, unless the topic has taken it before. */
+  public void publish(
+      String topic, OutboxPosition position, Bytes payload, Consumer<Result<PublishResult>> done) {
+    if (isName(topic, done)) {
+      append(topic, NewItem.of(payload, position), done);
+    }
+  }
+
+  private void append(String topic, NewItem item, Consumer<Result<PublishResult>> done) {
+    Bytes payload = item.payload();
+    if (fits(payload, MAX_MESSAGE_BYTES, done)) {
       Consumer<Result<Ledgers.Appended>> onAppended =
           appended -> acknowledgements.add(() -> done.accept(appended.map(Topics::published)));
       if (payload.size() > TopicsConfig.MAX_PAYLOAD_BYTES || ChunkManifest.hasMagic(payload)) {
-        context.chunks().append(topic, once, payload, onAppended);
+        context.chunks().append(topic, item, onAppended);
       } else {
-        Duration timeout = context.ledgerTimeout();
-        context.ledgers().append(LedgerName.of(topic), once, payload, timeout, onAppended);
+        context.ledgers().append(LedgerName.of(topic), item, context.ledgerTimeout(), onAppended);
       }
     }
   }
@@ -286,6 +298,10 @@ public final class Topics implements TopicOperations {
       topic.invited(from, invited);
     } else if (message instanceof TreeMessage.JoinDenied denied) {
       topic.subscribers().endAll(Failure.of(Failure.Kind.PERMISSION_DENIED, denied.reason()));
+    } else if (message instanceof TreeMessage.Crowded) {
+      topic.crowded();
+    } else if (message instanceof TreeMessage.NoRoom refusal) {
+      topic.noRoom(refusal);
     } else if (message instanceof NotParent) {
       topic.notParent(from);
     } else if (message instanceof Leave) {
@@ -302,6 +318,10 @@ public final class Topics implements TopicOperations {
     }
   }
 
+  public void handled(Peer from, GroupMessage.Handled handled) {
+    groups.handled(from, handled);
+  }
+
   private void unknownTopic(Peer from, TreeMessage message) {
     if (message instanceof MessageBatch || message instanceof ParentHeartbeat) {
       context.world().send(from, new Leave(message.topic()));
@@ -313,6 +333,24 @@ public final class Topics implements TopicOperations {
   /** Handles a refused, broken or silent connection. */
   public void unreachable(Peer peer) {
     topics.all().forEach(topic -> topic.unreachable(peer));
+  }
+
+  /** Sets a timer that ends with this instance of the node. */
+  public void after(Duration delay, Runnable task) {
+    context.after(delay, task);
+  }
+
+  /** Warns of a token that approaches its share of this node's topics. */
+  public void health(HealthReport report) {
+    topics
+        .largestUser()
+        .filter(FairShare.Largest::isNearShare)
+        .ifPresent(
+            most ->
+                report.action(
+                    Finding.TOKEN_NEAR_SHARE,
+                    "token %s holds %d %% of the room for topics with subscribers, and may hold 75 %%; raise -Xmx, or add nodes"
+                        .formatted(most.user(), most.percent())));
   }
 
   public TopicsStats stats() {

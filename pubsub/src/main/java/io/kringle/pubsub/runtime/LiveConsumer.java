@@ -42,7 +42,7 @@ abstract class LiveConsumer {
   final Executor lane;
 
   private final LiveTopics topics;
-  private final String name;
+  final String name;
   private volatile @Nullable Connection current;
   private volatile boolean closed;
 
@@ -124,15 +124,21 @@ abstract class LiveConsumer {
     // A rejection by a leader comes shortly before the timeout, and one by this node at once.
     boolean hasTimedOut =
         kind == KringleException.Kind.TIMEOUT
-            || ((kind == KringleException.Kind.UNAVAILABLE
-                    || kind == KringleException.Kind.OVERLOADED)
+            || (kind == KringleException.Kind.UNAVAILABLE
                 && elapsed.compareTo(TopicsConfig.SUBSCRIBE_TIMEOUT.dividedBy(2)) > 0);
     boolean isInDoubt = kind == KringleException.Kind.OUTCOME_UNKNOWN;
-    if ((hasTimedOut || (isInDoubt && calls.isConnected())) && !closed) {
+    if (kind == KringleException.Kind.OVERLOADED && !closed) {
+      after(TopicsConfig.JOIN_RETRY, this::reopen);
+    } else if ((hasTimedOut || (isInDoubt && calls.isConnected())) && !closed) {
       reopen();
     } else if (!isInDoubt && !closed) {
       end(failure);
     }
+  }
+
+  /** Sets a timer that ends with the current stack. */
+  final void after(Duration delay, Runnable task) {
+    calls.prepare(stack -> stack.layer(TopicsLayer.class).topics().after(delay, task));
   }
 
   /** Notifies the handler of the end, after the messages that are already queued. */

@@ -3,19 +3,21 @@ package io.kringle.pubsub.runtime;
 import io.kringle.GroupMembership;
 import io.kringle.GroupOptions;
 import io.kringle.KringleFuture;
+import io.kringle.MissedMessages;
 import io.kringle.TopicHandler;
 import io.kringle.common.Async;
+import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.protocol.admin.TopicIndex;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -25,12 +27,20 @@ import java.util.function.Consumer;
 final class LiveMembership extends LiveConsumer implements GroupMembership {
   private final String group;
   private final GroupOptions options;
+  private final Executor workers;
+
+  /** When the running calls of the handler began, including those of a previous stack. */
+  private final Map<Long, Long> running = new ConcurrentHashMap<>();
 
   LiveMembership(
       LiveTopics topics, String topic, String group, TopicHandler handler, GroupOptions options) {
     super(topics, topic, handler, "a member of '" + group + "' of '" + topic + "'");
     this.group = group;
     this.options = options;
+    this.workers =
+        options.parallelism() == 1
+            ? lane
+            : topics.handlers().concurrent(name, options.parallelism());
   }
 
   @Override
@@ -63,14 +73,8 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
    * earlier delivery has succeeded meanwhile.
    */
   private final class Inbox implements TopicOperations.Member {
-    private static final long NONE = -1;
-
     private final ProtocolStack stack;
     private final Map<Long, Runnable> waiting = new ConcurrentHashMap<>();
-    private final AtomicBoolean hasProgressed = new AtomicBoolean();
-
-    /** The message for which the handler is being called. */
-    private volatile long running = NONE;
 
     /** Used in steps of the node. */
     private String lastFailure = "";
@@ -87,7 +91,6 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
             if (failure.isEmpty()) {
               waiting.remove(sequence);
             }
-            hasProgressed.set(true);
             calls.enter(
                 stack,
                 () -> {
@@ -97,7 +100,7 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
           };
 
       if (waiting.put(sequence, () -> handle(event, answer)) == null) {
-        lane.execute(() -> run(sequence));
+        workers.execute(() -> run(sequence));
       }
     }
 
@@ -106,27 +109,53 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
       return lastFailure;
     }
 
+    /** A redelivery waits for the earlier call for its message, which then runs it. */
     private void run(long sequence) {
-      running = sequence;
-      try {
-        Optional.ofNullable(waiting.remove(sequence)).ifPresent(Runnable::run);
-      } finally {
-        running = NONE;
+      while (waiting.containsKey(sequence)
+          && !isClosed()
+          && running.putIfAbsent(sequence, calls.nanos()) == null) {
+        try {
+          Optional.ofNullable(waiting.remove(sequence)).ifPresent(Runnable::run);
+        } finally {
+          running.remove(sequence);
+        }
       }
     }
 
-    /** A handler that hangs makes no progress, so its messages still pass to other members. */
     @Override
-    public List<Long> delayed() {
-      if (!hasProgressed.getAndSet(false)) {
-        return List.of();
-      }
-      List<Long> delayed = new ArrayList<>(waiting.keySet());
-      long next = running;
-      if (next != NONE) {
-        delayed.add(next);
-      }
-      return delayed;
+    public List<Long> waiting() {
+      return waiting.keySet().stream().filter(each -> !running.containsKey(each)).sorted().toList();
+    }
+
+    @Override
+    public boolean isStuck() {
+      long limit = calls.nanos() - options.ackTimeout().toNanos();
+      return running.values().stream().filter(began -> began - limit < 0).count()
+          >= options.parallelism();
+    }
+
+    @Override
+    public List<Long> withdraw() {
+      return waiting().stream().filter(sequence -> waiting.remove(sequence) != null).toList();
+    }
+
+    @Override
+    public void missed(MissedMessages gap, Runnable told) {
+      lane.execute(
+          () -> {
+            if (!isClosed()) {
+              try {
+                handler.missed(gap);
+              } finally {
+                calls.enter(stack, told);
+              }
+            }
+          });
+    }
+
+    @Override
+    public void ended(Failure reason) {
+      end(ApiFailures.of(reason));
     }
   }
 }

@@ -28,7 +28,8 @@ import java.util.function.Consumer;
 
 /**
  * Delivers a topic's messages to one subscriber of the application. After a restart of the node it
- * resubscribes, and resumes at the first unacknowledged message. No message is delivered twice.
+ * resubscribes, and resumes at the first unacknowledged message. A message is delivered again only
+ * if the handler of a durable subscription has failed.
  */
 final class LiveSubscription extends LiveConsumer implements TopicSubscription {
 
@@ -37,6 +38,10 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
 
   private final SubscribeOptions options;
   private final DeliveryTracker tracker = new DeliveryTracker();
+
+  /** Present for a durable subscription. */
+  private final Optional<RetryLane> retries;
+
   private volatile long first;
 
   private final AtomicInteger undecided = new AtomicInteger();
@@ -45,10 +50,19 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
       LiveTopics topics, String topic, TopicHandler handler, SubscribeOptions options) {
     super(topics, topic, handler, "a subscriber of '" + topic + "'");
     this.options = options;
+    this.retries = options.durable().map(any -> new RetryLane(lane, this::after));
+  }
+
+  /** Queues a call, which runs its argument if it has failed and is to be repeated. */
+  private void inOrder(Consumer<Runnable> call) {
+    retries.ifPresentOrElse(
+        queue -> queue.execute(call), () -> lane.execute(() -> call.accept(() -> {})));
   }
 
   @Override
   void connect(ProtocolStack stack, Consumer<Result<Registration>> done) {
+    // The timer of a retry has ended with the previous stack.
+    retries.ifPresent(RetryLane::resume);
     SubscribeOptions now =
         tracker.hasBegun() ? options.from(new Start.Resume(tracker.settled())) : options;
     TopicIndex index = TopicsLayer.admin(stack).index();
@@ -114,7 +128,7 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
         long end = some.from() + some.count();
         if (!tracker.isPast(end - 1)) {
           long from = tracker.skip(some.from(), end);
-          lane.execute(() -> report(new MissedMessages(topic, from, end - from)));
+          inOrder(retry -> report(new MissedMessages(topic, from, end - from)));
         }
       }
 
@@ -158,13 +172,15 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
    */
   private CompletionStage<Void> deliver(TopicOperations.Event event) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    lane.execute(
-        () ->
+    inOrder(
+        retry ->
             handle(
                 event,
                 failure -> {
-                  if (failure.isEmpty() || !isClosed()) {
+                  if (failure.isEmpty() || (retries.isEmpty() && !isClosed())) {
                     done.complete(null);
+                  } else if (!isClosed()) {
+                    retry.run();
                   }
                 }));
     return done;

@@ -27,6 +27,7 @@ import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Envelope;
 import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.OutboxReceivers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadTypes;
@@ -37,6 +38,7 @@ import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.protocol.admin.TopicAdmin;
+import io.kringle.replication.OutboxPosition;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -53,7 +55,7 @@ import java.util.stream.Stream;
 /** Implements {@link KringleTopics} by passing each call to the node's event loop. */
 record LiveTopics(
     CallQueue calls, Handlers handlers, PayloadTypes types, Set<LiveConsumer> consumers)
-    implements KringleTopics, TopicListing {
+    implements KringleTopics, TopicListing, OutboxReceivers.Topics {
   private static final Lane PUBLICATIONS = Lane.of("publish");
 
   LiveTopics(CallQueue calls, Handlers handlers, PayloadTypes types) {
@@ -119,6 +121,20 @@ record LiveTopics(
         (stack, stored, done) -> {
           TopicsLayer.admin(stack).index().addTopic(topic);
           TopicsLayer.topics(stack).publish(topic, once, stored, done);
+        });
+  }
+
+  @Override
+  public KringleFuture<?> publish(
+      String topic, OutboxPosition position, byte[] payload, Headers headers) {
+    return this.<PublishResult>send(
+        ApiOperation.send("publish", Arguments.topic(topic)),
+        PUBLICATIONS,
+        Bytes.of(payload),
+        headers,
+        (stack, stored, done) -> {
+          TopicsLayer.admin(stack).index().addTopic(topic);
+          stack.layer(TopicsLayer.class).topics().publish(topic, position, stored, done);
         });
   }
 
@@ -240,11 +256,20 @@ record LiveTopics(
 
   @Override
   public KringleFuture<Boolean> deleteSubscription(String topic, String name) {
+    return deleteConsumer(IndexMessage.Kind.DURABLE, topic, name);
+  }
+
+  @Override
+  public KringleFuture<Boolean> deleteGroup(String topic, String group) {
+    return deleteConsumer(IndexMessage.Kind.GROUP, topic, group);
+  }
+
+  private KringleFuture<Boolean> deleteConsumer(IndexMessage.Kind kind, String topic, String name) {
     Arguments.topic(topic);
     Objects.requireNonNull(name, "the name is null");
     return calls.validating(
         () -> {
-          IndexEntry entry = new IndexEntry(IndexMessage.Kind.DURABLE, topic, name);
+          IndexEntry entry = new IndexEntry(kind, topic, name);
           return manage(admin -> admin.deleteConsumer(entry));
         });
   }

@@ -173,6 +173,7 @@ record TopicPublisher(KringleTopics topics, String topic, SubscribeOptions optio
             topic,
             thrown);
         cancel();
+        return false;
       }
       next.done().complete(null);
       return true;

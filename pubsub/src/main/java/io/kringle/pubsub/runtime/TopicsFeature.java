@@ -10,6 +10,7 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.OutboxReceivers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.TopicListing;
 import io.kringle.pubsub.TopicsConfig;
@@ -85,6 +86,8 @@ public final class TopicsFeature implements Feature {
           KringleTopics.class,
           topics,
           TopicListing.class,
+          topics,
+          OutboxReceivers.Topics.class,
           topics,
           KringleBroadcasts.class,
           broadcasts);

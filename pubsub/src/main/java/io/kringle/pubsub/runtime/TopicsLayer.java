@@ -6,6 +6,7 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsStats;
+import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.protocol.Broadcasts;
@@ -33,6 +34,8 @@ public record TopicsLayer(Topics topics, TopicAdmin admin, Broadcasts broadcasts
   public void received(Peer from, Message message) {
     if (message instanceof TreeMessage ofTopic) {
       topics.received(from, ofTopic);
+    } else if (message instanceof GroupMessage.Handled handled) {
+      topics.handled(from, handled);
     } else if (message instanceof RingWideMessage ringWide) {
       broadcasts.received(from, ringWide);
     }
@@ -69,7 +72,8 @@ public record TopicsLayer(Topics topics, TopicAdmin admin, Broadcasts broadcasts
 
   @Override
   public void health(HealthReport report) {
-    admin.groups().health(report);
+    topics.health(report);
+    admin.health(report);
   }
 
   @Override

@@ -216,7 +216,7 @@ function Topic({ topic, group }) {
     <${Heading} title=${topic} parent=${{ title: 'Topics', href: link('topics') }}>
       ${can('admin', scope) && html`
         <${Action} label="Delete topic" run=${remove} done="The topic is deleted."
-          ask=${{ title: `Delete ${topic}?`, text: 'Its retained messages and the offsets of its consumers will be lost.' }} />`}
+          ask=${{ title: `Delete ${topic}?`, text: 'Its messages, including the backlog, and the offsets of its consumers will be lost.' }} />`}
     <//>
     ${!mayRead && html`<${Notice}>This token may not read the messages of this topic.<//>`}
     <${Loaded} from=${loaded}>${(status) => status && html`
@@ -225,6 +225,7 @@ function Topic({ topic, group }) {
         ['Size', format.bytes(status.bytes)],
         ['Last message', format.count(status.lastSequence)],
         ['Subscribers', format.count(status.subscribers)],
+        ...(status.retention ? [['Backlog quota', format.bytes(status.retention.backlogBytes)]] : []),
       ]} />`}<//>
     <div class="split">
       ${loaded.data && (source ? html`<${DeadLetters} ...${source} />` : html`<${Tail} topic=${topic} from=${tailStart(loaded.data)} />`)}

@@ -156,9 +156,13 @@ final class TopicsHttpTest extends GatewayFixture {
   @Test
   void twoStreamsOfAGroupShareATopic() throws IOException, InterruptedException {
     HttpResponse<InputStream> first =
-        CLIENT.send(at("/v1/topics/jobs?group=crew").build(), BodyHandlers.ofInputStream());
+        CLIENT.send(
+            at("/v1/topics/jobs?group=crew&acknowledge=false").build(),
+            BodyHandlers.ofInputStream());
     HttpResponse<InputStream> second =
-        CLIENT.send(at("/v1/topics/jobs?group=crew").build(), BodyHandlers.ofInputStream());
+        CLIENT.send(
+            at("/v1/topics/jobs?group=crew&acknowledge=false").build(),
+            BodyHandlers.ofInputStream());
     try (BufferedReader one =
             new BufferedReader(new InputStreamReader(first.body(), StandardCharsets.UTF_8));
         BufferedReader other =

@@ -48,6 +48,8 @@ class TopicWireNumbersTest {
         new TreeMessage.MessageBundle(
             List.of(new TreeMessage.MessageBatch(topic, 1, List.of(Bytes.EMPTY), List.of(7L)))),
         new TreeMessage.NotParent(topic),
+        new TreeMessage.Crowded(topic),
+        new TreeMessage.NoRoom(topic, "full"),
         new TreeMessage.JoinDenied(topic, "denied"),
         new TreeMessage.Leave(topic),
         new TreeMessage.MessageBatch(topic, 1, List.of(Bytes.EMPTY, Bytes.EMPTY), List.of(7L, 8L)),
@@ -71,7 +73,10 @@ class TopicWireNumbersTest {
     expected.addAll(List.of(MessageId.class, NumberedMessage.class, TreeMessage.Branch.class));
     assertThat(new LinkedHashSet<Class<?>>(schema.types().values())).isEqualTo(expected);
     assertThat(schema.types().keySet())
-        .allMatch(number -> (number >= 200 && number <= 249) || number == 453 || number == 454);
+        .allMatch(
+            number ->
+                (number >= 200 && number <= 249)
+                    || List.of(453, 454, 464, 465, 466, 467, 468).contains(number));
   }
 
   @Test

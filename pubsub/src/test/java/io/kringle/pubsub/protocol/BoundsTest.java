@@ -129,7 +129,9 @@ class BoundsTest {
                   new PageFetcher(
                       new FakeLedgers(world, node.peer, cluster.ledgers), TIGHT.publishTimeout()),
                   new MessageChunks(
-                      new FakeLedgers(world, node.peer, cluster.ledgers), TIGHT.publishTimeout()),
+                      new FakeLedgers(world, node.peer, cluster.ledgers),
+                      world.random(),
+                      TIGHT.publishTimeout()),
                   new ChildSender(world),
                   new CachedPayloads(memory));
           TopicLog log = new TopicLog(context, message -> taken.add(message.sequence()));

@@ -16,6 +16,7 @@ import io.kringle.fixtures.FakeCollections;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.ConsumerMessage;
+import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TopicWireNumbers;
 import io.kringle.pubsub.messages.TreeMessage;
@@ -326,6 +327,8 @@ public final class Cluster {
         ((Ring) ring).received(from, forRing);
       } else if (message instanceof RingWideMessage ringWide) {
         broadcasts.received(from, ringWide);
+      } else if (message instanceof GroupMessage.Handled handled) {
+        topics.handled(from, handled);
       } else {
         topics.received(from, (TreeMessage) message);
       }

@@ -26,6 +26,6 @@ final class ConsumerContractTest extends ServiceContract<CommitResult> {
 
   @Override
   protected LeaderRequest<?> cleanup(Peer sender, CommitResult response) {
-    return new DeleteConsumer(CONSUMER);
+    return new DeleteConsumer(CONSUMER, false);
   }
 }

@@ -77,7 +77,7 @@ class ConsumerLeaderTest {
   @Test
   void aCommitDoesNotReviveADeletedSubscription() {
     commit(1, ConsumerMessage.NOBODY, 10, 0);
-    assertThat(call(DURABLE, new DeleteConsumer(DURABLE)).existed()).isTrue();
+    assertThat(call(DURABLE, new DeleteConsumer(DURABLE, false)).existed()).isTrue();
 
     assertThat(commit(1, 1, 20, 0)).isNotEqualTo(1);
     assertThat(commit(1, ConsumerMessage.NOBODY, 10, 0)).isNotEqualTo(1);
@@ -87,10 +87,10 @@ class ConsumerLeaderTest {
   @Test
   void aCommitThatHasSeenOneDeletionDoesNotUndoTheNext() {
     commit(1, ConsumerMessage.NOBODY, 10, 0);
-    call(DURABLE, new DeleteConsumer(DURABLE));
+    call(DURABLE, new DeleteConsumer(DURABLE, false));
     long seen = state(DURABLE).holder();
     assertThat(commit(2, seen, 20, 0)).isEqualTo(2);
-    call(DURABLE, new DeleteConsumer(DURABLE));
+    call(DURABLE, new DeleteConsumer(DURABLE, false));
 
     assertThat(commit(2, seen, 20, 0)).isNotEqualTo(2);
     assertThat(state(DURABLE).offset()).isEmpty();
@@ -99,7 +99,7 @@ class ConsumerLeaderTest {
   @Test
   void aTombstoneExpiresEvenIfTheClockGoesBack() {
     commit(1, ConsumerMessage.NOBODY, 10, 0);
-    call(DURABLE, new DeleteConsumer(DURABLE));
+    call(DURABLE, new DeleteConsumer(DURABLE, false));
     cluster.collections.merge(Duration.ofDays(1));
     cluster.collections.findAll();
 
@@ -193,7 +193,7 @@ class ConsumerLeaderTest {
     cluster.run(2.7);
     cluster.collections.merge(Duration.ZERO);
 
-    assertThat(call(GROUP, new DeleteConsumer(GROUP)).isKept()).isTrue();
+    assertThat(call(GROUP, new DeleteConsumer(GROUP, false)).isKept()).isTrue();
   }
 
   @Test
@@ -201,7 +201,7 @@ class ConsumerLeaderTest {
     call(GROUP, report(1, List.of(), List.of()));
     cluster.collections.merge(Duration.ZERO);
 
-    assertThat(call(GROUP, new DeleteConsumer(GROUP)).isKept()).isFalse();
+    assertThat(call(GROUP, new DeleteConsumer(GROUP, false)).isKept()).isFalse();
     assertThat(state(GROUP).offset()).isEmpty();
   }
 
@@ -281,6 +281,7 @@ class ConsumerLeaderTest {
         1,
         serial,
         0,
+        ConsumerMessage.NOBODY,
         concurrency,
         60_000,
         isLeaving,
@@ -289,6 +290,7 @@ class ConsumerLeaderTest {
         List.of(),
         List.of(),
         returned,
+        List.of(),
         List.of(),
         5,
         pauseMillis);

@@ -295,7 +295,9 @@ class DurableTest {
     return cluster
         .nodes
         .get(2)
-        .call(ConsumerMessage.collection(consumer), new ConsumerMessage.DeleteConsumer(consumer))
+        .call(
+            ConsumerMessage.collection(consumer),
+            new ConsumerMessage.DeleteConsumer(consumer, false))
         .value()
         .existed();
   }

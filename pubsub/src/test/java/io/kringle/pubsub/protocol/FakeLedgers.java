@@ -50,6 +50,7 @@ public final class FakeLedgers implements Ledgers {
     private double unreadable;
     private final Set<Item> onDisk = new HashSet<>();
     private int blockingReads;
+    private final Map<List<Long>, Bytes> chunks = new HashMap<>();
 
     Shared(Function<Id, Peer> closest) {
       this.closest = closest;
@@ -143,6 +144,10 @@ public final class FakeLedgers implements Ledgers {
       firsts.put(ledger, Math.max(first, firsts.getOrDefault(ledger, 1L)));
     }
 
+    void dropChunks() {
+      chunks.clear();
+    }
+
     /** Items before this one are not kept. */
     public void trim(Id ledger, long first) {
       firsts.put(ledger, first);
@@ -158,12 +163,12 @@ public final class FakeLedgers implements Ledgers {
 
   @Override
   public void append(
-      LedgerName ledger,
-      Optional<String> once,
-      Bytes payload,
-      Duration timeout,
-      Consumer<Result<Appended>> done) {
-    at(ledger.id(), payload, leader -> Result.ok(leader.add(ledger.id(), once, payload)), done);
+      LedgerName ledger, NewItem item, Duration timeout, Consumer<Result<Appended>> done) {
+    at(
+        ledger.id(),
+        item.payload(),
+        leader -> Result.ok(leader.add(ledger.id(), item.key(), item.payload())),
+        done);
   }
 
   private Appended add(Id ledger, Optional<String> once, Bytes payload) {
@@ -240,7 +245,14 @@ public final class FakeLedgers implements Ledgers {
     Page page = page(ledger.id(), 0);
     Summary summary =
         new Summary(
-            page.first(), page.first(), page.last(), 0, Retention.DEFAULT, 0, page.epochs());
+            page.first(),
+            page.first(),
+            page.last(),
+            0,
+            Retention.DEFAULT,
+            0,
+            page.epochs(),
+            Optional.empty());
     world.after(ONE_WAY, () -> done.accept(Result.ok(summary)));
   }
 
@@ -299,5 +311,45 @@ public final class FakeLedgers implements Ledgers {
   @Override
   public void listen(Listener listener) {
     desk = Optional.of(listener);
+  }
+
+  @Override
+  public void addChunk(
+      LedgerName ledger,
+      long upload,
+      int number,
+      Bytes chunk,
+      Duration timeout,
+      Consumer<Result<Integer>> done) {
+    shared.chunks.put(List.of(upload, (long) number), chunk);
+    world.after(ONE_WAY.multipliedBy(2), () -> done.accept(Result.ok(number + 1)));
+  }
+
+  @Override
+  public void readChunk(
+      LedgerName ledger,
+      long upload,
+      int number,
+      Duration timeout,
+      Consumer<Result<Optional<Bytes>>> done) {
+    Result<Optional<Bytes>> result =
+        shared.unreadable > world.random().nextDouble()
+            ? Result.failed(Failure.Kind.UNAVAILABLE, "not now")
+            : Result.ok(Optional.ofNullable(shared.chunks.get(List.of(upload, (long) number))));
+    world.after(ONE_WAY, () -> done.accept(result));
+  }
+
+  @Override
+  public void hold(
+      LedgerName ledger, Hold hold, Duration timeout, Consumer<Result<HoldResult>> done) {
+    // Holds keep nothing here, as in a topic that is set to drop messages. BacklogTest has real
+    // ones.
+    HoldResult applied = new HoldResult(HoldResult.Outcome.APPLIED, hold.generation(), 1);
+    world.after(ONE_WAY, () -> done.accept(Result.ok(applied)));
+  }
+
+  @Override
+  public List<Backlog> notableBacklogs() {
+    return List.of();
   }
 }

@@ -15,11 +15,9 @@ import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
 import io.kringle.pubsub.protocol.support.ChunkManifest;
-import io.kringle.pubsub.protocol.support.MessageChunks;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -109,7 +107,7 @@ class LargeMessagesTest {
     List<Bytes> heard = listen(cluster.nodes.get(3));
     cluster.run(2);
     Bytes largest = message(1, TopicOperations.MAX_MESSAGE_BYTES);
-    Bytes sly = new ChunkManifest(5, 0, List.of(1L, 2L)).encode();
+    Bytes sly = new ChunkManifest(5, 0, 1).encode();
     assertThat(publish(largest).value().sequence()).isEqualTo(1);
     cluster.run(5);
     assertThat(publish(sly).value().sequence()).isEqualTo(2);
@@ -118,17 +116,17 @@ class LargeMessagesTest {
   }
 
   @Test
-  void aMessageWhoseChunkNumbersWereReusedIsNotDeliveredWithOtherBytes() {
-    Bytes later = message(2, 3 * ChunkManifest.CHUNK_BYTES);
-    assertThat(publish(message(1, later.size())).value().sequence()).isEqualTo(1);
-    cluster.ledgers.cutTo(MessageChunks.ledger(TOPIC).id(), 0);
-    assertThat(publish(later).value().sequence()).isEqualTo(2);
-    Outcome<List<TopicOperations.Event>> read = new Outcome<>();
+  void manifestThatNamesChunksOfAnotherMessageIsNotDelivered() {
+    publish(message(1, LARGE));
+    ChunkManifest real = ChunkManifest.decode(cluster.ledgers.payloads(Id.ofKey(TOPIC)).get(0));
+    cluster.ledgers.put(
+        Id.ofKey(TOPIC), new ChunkManifest(LARGE, real.checksum() + 1, real.upload()).encode());
 
+    Outcome<List<TopicOperations.Event>> read = new Outcome<>();
     cluster.nodes.get(3).topics.read(TOPIC, 0, read);
     cluster.run(5);
 
-    assertThat(read.value()).extracting(TopicOperations.Event::sequence).containsExactly(2L);
+    assertThat(read.value()).extracting(TopicOperations.Event::sequence).containsExactly(1L);
   }
 
   @Test
@@ -155,7 +153,7 @@ class LargeMessagesTest {
   void messageWithTrimmedChunkIsReportedAsMissed() {
     publish(message(1, LARGE));
     publish(Bytes.utf8("small"));
-    cluster.ledgers.trim(MessageChunks.ledger(TOPIC).id(), 2);
+    cluster.ledgers.dropChunks();
     Taker acceptor = cluster.nodes.get(2).subscribe(OLDEST).confirmed();
     cluster.run(5);
     assertThat(acceptor.missed).containsExactly(new MissedMessages(TOPIC, 1, 1));
@@ -197,13 +195,6 @@ class LargeMessagesTest {
     assertThat(handled).containsExactlyInAnyOrder(message(1, LARGE), Bytes.utf8("small"));
   }
 
-  @Test
-  void chunkLedgerIdsDoNotCollideWithTopicIds() {
-    assertThat(MessageChunks.ledger("a").id())
-        .isNotEqualTo(Id.ofKey("a"))
-        .isNotEqualTo(MessageChunks.ledger("b").id());
-  }
-
   @Property(tries = 100)
   void chunksReassembleToMessageAndManifestRoundTrips(
       @ForAll @IntRange(max = 4 * ChunkManifest.CHUNK_BYTES) int size,
@@ -218,8 +209,8 @@ class LargeMessagesTest {
       sum += chunk.size();
     }
     assertThat(sum).isEqualTo(size);
-    List<Long> numbers = Collections.nCopies(ChunkManifest.count(size), number);
-    ChunkManifest manifest = new ChunkManifest(size, 0, numbers);
+
+    ChunkManifest manifest = new ChunkManifest(size, 0, number);
     assertThat(ChunkManifest.isManifest(manifest.encode())).isTrue();
     assertThat(ChunkManifest.decode(manifest.encode())).isEqualTo(manifest);
     assertThat(ChunkManifest.isManifest(message(1, 100))).isFalse();
@@ -229,17 +220,11 @@ class LargeMessagesTest {
   @Test
   void malformedPayloadWithManifestMagicIsNotManifest() {
     for (ChunkManifest other :
-        List.of(
-            new ChunkManifest(1, 0, List.of()),
-            new ChunkManifest(1, 0, List.of(1L, 2L)),
-            new ChunkManifest(1, 0, List.of(0L)),
-            new ChunkManifest(1, 0, List.of(Long.MAX_VALUE)),
-            new ChunkManifest(-1, 0, List.of(1L)),
-            new ChunkManifest(Integer.MAX_VALUE, 0, Collections.nCopies(4_096, 1L)))) {
+        List.of(new ChunkManifest(-1, 0, 1), new ChunkManifest(Integer.MAX_VALUE, 0, 1))) {
       assertThat(ChunkManifest.hasMagic(other.encode())).isTrue();
       assertThat(ChunkManifest.isManifest(other.encode())).as("%s", other).isFalse();
     }
-    byte[] torn = new ChunkManifest(1, 0, List.of(1L)).encode().array();
+    byte[] torn = new ChunkManifest(1, 0, 1).encode().array();
     assertThat(ChunkManifest.isManifest(Bytes.of(Arrays.copyOf(torn, torn.length - 1)))).isFalse();
     assertThat(ChunkManifest.isManifest(Bytes.of(Arrays.copyOf(torn, torn.length - 11)))).isFalse();
   }

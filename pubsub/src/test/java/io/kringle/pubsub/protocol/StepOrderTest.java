@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.GroupOptions;
 import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.messages.ConsumerMessage;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
 import io.kringle.pubsub.protocol.Cluster.Node;
@@ -37,6 +38,7 @@ class StepOrderTest {
             1,
             1,
             MemberReport.FROM_NOW,
+            ConsumerMessage.NOBODY,
             0,
             60_000,
             false,
@@ -45,6 +47,7 @@ class StepOrderTest {
             none,
             acknowledges ? future : none,
             none,
+            List.of(),
             List.of(),
             1,
             1);

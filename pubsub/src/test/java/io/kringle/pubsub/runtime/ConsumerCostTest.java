@@ -31,7 +31,7 @@ final class ConsumerCostTest {
 
   /** No members stand for a durable subscription. The maximums are per 1 000 messages. */
   @ParameterizedTest
-  @CsvSource({"0, 0, 80, 5, 120", "1, 1, 8500, 1020, 38000", "3, 16, 1750, 35, 1100"})
+  @CsvSource({"0, 0, 80, 5, 120", "1, 1, 1600, 60, 2000", "3, 16, 600, 15, 300"})
   @Tag("integration")
   void aBacklogIsDeliveredAndCommittedCheaply(
       int members, int concurrency, long maxMessages, long maxEntries, long maxMillis) {

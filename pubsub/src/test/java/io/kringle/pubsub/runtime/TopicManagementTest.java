@@ -100,7 +100,9 @@ final class TopicManagementTest {
                 List.of(new TopicStatus.Group("mail", 2, 3, 0, 0)),
                 false));
 
-    get(topics.setRetention("news", new Retention(2, 1_000, MINUTE)));
+    get(
+        topics.setRetention(
+            "news", new Retention(2, 1_000, MINUTE, 1, Retention.WhenFull.DROP_OLDEST)));
 
     TopicStatus trimmed = status("news");
     assertThat(List.of(trimmed.firstSequence(), trimmed.bytes())).containsExactly(4L, 10L);

@@ -107,7 +107,29 @@ public final class BackupRows {
           && isNumber(head.last())
           && head.first() >= 1
           && head.first() <= head.last() + 1
-          && isNumber(head.total());
+          && isNumber(head.total())
+          && isNumber(head.heldFrom())
+          && isNumber(head.deleted())
+          && head.deleted() <= head.last();
+    }
+    if (row.value() instanceof LedgerItems.Receipt receipt) {
+      return key.equals(receipt.storageKey(row.id()))
+          && isNumber(receipt.sequence())
+          && isNumber(Math.abs(receipt.expires()));
+    }
+    if (row.value() instanceof LedgerHead.Holds holds) {
+      return key.equals(StorageKeys.ofHolds(row.id()))
+          && Names.isName(holds.ledger())
+          && holds.bytes() <= LedgerHead.Holds.MAX_BYTES;
+    }
+    if (row.value() instanceof LedgerItems.Upload upload) {
+      return key.equals(StorageKeys.ofUpload(row.id(), upload.extent().upload()))
+          && isNumber(upload.sequence())
+          && isNumber(Math.abs(upload.time()));
+    }
+    if (row.value() instanceof LedgerItems.Upload.Chunk chunk) {
+      return key.equals(StorageKeys.ofChunk(row.id(), chunk.upload(), chunk.number()))
+          && fits(chunk.bytes().size());
     }
     if (row.value() instanceof LedgerItems items) {
       return key.equals(StorageKeys.ofItem(row.id(), items.first()))

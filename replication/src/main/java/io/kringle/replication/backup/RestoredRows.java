@@ -12,6 +12,7 @@ import io.kringle.replication.arcs.leader.Proposals;
 import io.kringle.replication.backup.BackupMessage.Row;
 import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.CollectionClock;
+import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.StorageKeys;
@@ -75,6 +76,20 @@ record RestoredRows(ArcLeader leader, CollectionHandlers handlers) {
     } else if (value instanceof LedgerHead head) {
       long index = overlay.take(ROW_BYTES + leader.replica.node.codec.encode(head).length);
       overlay.put(id, row.key(), head.restoredAt(index), 0);
+    } else if (value instanceof LedgerHead.Holds holds) {
+      long index = overlay.take(ROW_BYTES + FieldRanges.bytes(holds.ledger()) + holds.bytes());
+      overlay.put(id, row.key(), holds.restoredAt(index), 0);
+    } else if (value instanceof LedgerItems.Receipt receipt) {
+      overlay.put(id, row.key(), receipt.at(overlay.take(ROW_BYTES)), 0);
+    } else if (value instanceof LedgerItems.Upload upload) {
+      overlay.put(id, row.key(), upload.at(overlay.take(ROW_BYTES), upload.time()), 0);
+    } else if (value instanceof LedgerItems.Upload.Chunk chunk) {
+      long index = overlay.take(ROW_BYTES + chunk.bytes().size());
+      overlay.put(
+          id,
+          row.key(),
+          new LedgerItems.Upload.Chunk(index, chunk.upload(), chunk.number(), chunk.bytes()),
+          0);
     } else {
       return true;
     }
@@ -99,6 +114,12 @@ record RestoredRows(ArcLeader leader, CollectionHandlers handlers) {
     }
     if (row.value() instanceof LedgerItems items) {
       return Optional.of(items.at(0, items.time() - then + now));
+    }
+    if (row.value() instanceof LedgerItems.Receipt receipt) {
+      return Optional.of(receipt.restored(now - then));
+    }
+    if (row.value() instanceof LedgerItems.Upload upload) {
+      return Optional.of(upload.at(0, upload.time() - then + now));
     }
     if (!(row.value() instanceof Stored.CollectionItem item)) {
       return Optional.of(row.value());

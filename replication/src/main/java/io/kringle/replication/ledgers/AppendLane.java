@@ -4,6 +4,8 @@ import io.kringle.common.Bytes;
 import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
+import io.kringle.replication.Ledgers.NewItem;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.OpId;
@@ -44,7 +46,17 @@ final class AppendLane {
   private boolean isInFlight;
   private boolean isTouched;
 
-  private record Waiting(OpId op, Bytes payload, long deadline, Consumer<Result<Reply>> done) {}
+  private record Waiting(OpId op, NewItem item, long deadline, Consumer<Result<Reply>> done) {
+    /** An item with chunks is alone in its batch. */
+    boolean isChunked() {
+      return item.upload() != LedgerMessage.Add.NO_UPLOAD;
+    }
+
+    int bytes() {
+      return item.payload().size()
+          + (item.position().isPresent() ? item.position().get().bytes() : 0);
+    }
+  }
 
   /** {@code emptied} runs when the lane becomes idle, after which it is not used again. */
   AppendLane(OperationClient client, LedgerName ledger, Duration timeout, Runnable emptied) {
@@ -58,8 +70,8 @@ final class AppendLane {
    * Queues an item until {@link #endTurn}; returns whether it is the first of this turn. Deadlines
    * must not decrease.
    */
-  boolean add(OpId op, Bytes payload, long deadline, Consumer<Result<Reply>> done) {
-    waiting.add(new Waiting(op, payload, deadline, done));
+  boolean add(OpId op, NewItem item, long deadline, Consumer<Result<Reply>> done) {
+    waiting.add(new Waiting(op, item, deadline, done));
     boolean isFirst = !isTouched;
     isTouched = true;
     return isFirst;
@@ -78,8 +90,16 @@ final class AppendLane {
     isInFlight = true;
     List<Waiting> items = next();
     List<OpId> ops = items.stream().map(Waiting::op).toList();
-    List<Bytes> payloads = items.stream().map(Waiting::payload).toList();
-    LedgerMessage.Add add = new LedgerMessage.Add(ledger, ops, payloads, 0, FairShare.ANONYMOUS);
+    List<Bytes> payloads = items.stream().map(each -> each.item().payload()).toList();
+    List<OutboxPosition.InBatch> positions = new ArrayList<>();
+    for (int i = 0; i < items.size(); i++) {
+      if (items.get(i).item().position().isPresent()) {
+        positions.add(new OutboxPosition.InBatch(i, items.get(i).item().position().get()));
+      }
+    }
+    LedgerMessage.Add add =
+        new LedgerMessage.Add(
+            ledger, ops, payloads, 0, FairShare.ANONYMOUS, items.get(0).item().upload(), positions);
     String token = client.node.callers.ofRequest.apply(add);
     client.execute(
         ledger.id(),
@@ -96,9 +116,12 @@ final class AppendLane {
     Waiting next = waiting.peek();
     while (next != null
         && items.size() < MAX_ITEMS
-        && (items.isEmpty() || bytes + next.payload().size() <= MAX_BYTES)
+        && (items.isEmpty()
+            || (bytes + next.bytes() <= MAX_BYTES
+                && !next.isChunked()
+                && !items.get(0).isChunked()))
         && next.deadline() - until <= 0) {
-      bytes += next.payload().size();
+      bytes += next.bytes();
       items.add(waiting.remove());
       next = waiting.peek();
     }

@@ -1,9 +1,9 @@
 package io.kringle.replication.ledgers;
 
-import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
+import io.kringle.replication.Ledgers.NewItem;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.requests.OperationClient;
@@ -41,7 +41,7 @@ final class AppendQueue {
 
   /** Appends an item after the earlier ones with the same timeout. */
   void add(
-      LedgerName ledger, OpId op, Bytes payload, Duration timeout, Consumer<Result<Reply>> done) {
+      LedgerName ledger, OpId op, NewItem item, Duration timeout, Consumer<Result<Reply>> done) {
     if (size >= CAPACITY) {
       String reason = "too many appends to replicated logs are pending on this node; retry later";
       client.fail(done, Failure.Kind.OVERLOADED, reason);
@@ -53,7 +53,7 @@ final class AppendQueue {
         lanes.computeIfAbsent(
             key, none -> new AppendLane(client, ledger, timeout, () -> lanes.remove(key)));
     boolean isFirst =
-        lane.add(op, payload, client.node.deadline(timeout), result -> end(done, result));
+        lane.add(op, item, client.node.deadline(timeout), result -> end(done, result));
     if (isFirst) {
       touched.add(lane);
     }

@@ -37,8 +37,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -64,6 +66,12 @@ public final class LedgerLeader implements LeaderDuty {
   private final Overlay overlay;
   private final LedgerReader reader;
   private final LedgerReader proposed;
+  private final LedgerBacklogs backlogs;
+  private final LedgerUploads uploads;
+  private final LedgerReceipts receipts;
+
+  /** Those of all leaders on this node. */
+  private final Set<LedgerBacklogs> allBacklogs;
 
   /** The appends whose listeners have not been notified, in log order. */
   private final Deque<Append> unannounced = new ArrayDeque<>();
@@ -92,7 +100,8 @@ public final class LedgerLeader implements LeaderDuty {
     }
   }
 
-  LedgerLeader(ArcLeader leader, List<Ledgers.Listener> listeners) {
+  LedgerLeader(
+      ArcLeader leader, List<Ledgers.Listener> listeners, Set<LedgerBacklogs> allBacklogs) {
     this.leader = leader;
     this.listeners = listeners;
     this.replica = leader.replica;
@@ -100,6 +109,11 @@ public final class LedgerLeader implements LeaderDuty {
     this.overlay = leader.overlay;
     this.reader = new LedgerReader(replica);
     this.proposed = reader.through(overlay);
+    this.backlogs = new LedgerBacklogs(leader, proposed);
+    this.uploads = new LedgerUploads(leader, proposed, backlogs);
+    this.receipts = new LedgerReceipts(leader, proposed);
+    this.allBacklogs = allBacklogs;
+    allBacklogs.add(backlogs);
     this.account =
         replica.node.leaderMemory.openCache(
             () -> open.values().stream().mapToLong(OpenLedger::heapBytes).sum(),
@@ -108,9 +122,53 @@ public final class LedgerLeader implements LeaderDuty {
 
   public void add(Add add, Consumer<Reply> done) {
     Id id = add.ledger();
-    Reads rows = from -> dryRun(from, id, add.ops().size(), add.bytes(), 0);
+    Reads rows =
+        from -> {
+          dryRun(from, id, add.ops().size(), add.bytes(), 0);
+          LedgerReceipts.dryRun(dryReader(from), add, id);
+          if (add.upload() != Add.NO_UPLOAD) {
+            var unused = dryReader(from).upload(id, add.upload());
+          }
+        };
     leader.inOrder(
         id, add.bytes(), rows, () -> leader.admit(id, () -> append(add, done), done), done);
+  }
+
+  void addChunk(LedgerMessage.AddChunk add, String token, Consumer<Reply> done) {
+    Id id = add.ledger();
+    Reads rows =
+        from -> {
+          LedgerReader latest = dryReader(from);
+          var unused = latest.upload(id, add.upload());
+          latest.head(id).ifPresent(head -> backlogs.dryRun(latest, id, head));
+        };
+    Runnable store = () -> uploads.add(add, token, done);
+    leader.inOrder(id, add.chunk().size(), rows, () -> leader.admit(id, store, done), done);
+  }
+
+  void readChunk(LedgerMessage.ReadChunk read, Consumer<Reply> done) {
+    Id id = read.ledger();
+    read(id, from -> from.chunk(id, read.upload(), read.number()), reply -> reply, done);
+  }
+
+  void hold(LedgerMessage.ChangeHold request, Consumer<Reply> done) {
+    Id id = request.ledger();
+    Reads rows =
+        from -> {
+          var unusedHead = dryReader(from).head(id);
+          var unusedHolds = dryReader(from).holds(id);
+        };
+    Runnable change =
+        () -> {
+          if (backlogs.change(request, done)) {
+            trimLater(id);
+          }
+        };
+    leader.inOrder(id, 0, rows, () -> leader.admit(id, change, done), done);
+  }
+
+  private LedgerReader dryReader(StorageReader source) {
+    return LedgerReader.dryRun(replica, source).through(overlay);
   }
 
   void retain(LedgerMessage.Retain retain, Consumer<Reply> done) {
@@ -142,18 +200,39 @@ public final class LedgerLeader implements LeaderDuty {
     for (ArcStorage.StoredRecord row : rows) {
       if (StorageKeys.isReserved(row.key()) && row.key().equals(StorageKeys.ofLedger(row.id()))) {
         dryRun(source, row.id(), 0, 0, 0);
+      } else if (StorageKeys.followsItems(row.id(), row.key())) {
+        var unused = dryReader(source).head(row.id());
       }
     }
   }
 
   @Override
   public void sweep(List<DecodedRow> rows) {
-    rows.stream().filter(row -> row.value() instanceof LedgerHead).forEach(row -> trim(row.id()));
+    for (DecodedRow row : rows) {
+      if (row.value() instanceof LedgerHead) {
+        trim(row.id());
+      } else if (row.value() instanceof LedgerItems.Upload upload && mayChange(row.id())) {
+        uploads.sweep(row.id(), upload.extent().upload());
+      } else if (row.value() instanceof LedgerItems.Receipt receipt && mayChange(row.id())) {
+        receipts.sweep(row.id(), row.key(), receipt);
+      }
+    }
+  }
+
+  @Override
+  public boolean needsSweep() {
+    return receipts.needsSweep();
+  }
+
+  @Override
+  public void sweepBegins() {
+    receipts.sweepBegins();
   }
 
   @Override
   public void end() {
     account.close();
+    allBacklogs.remove(backlogs);
   }
 
   /** Reads what adding some items will read; for none, what {@link #trim} will. */
@@ -166,6 +245,7 @@ public final class LedgerLeader implements LeaderDuty {
             .or(() -> OpenLedger.read(applied, id));
     Optional<LedgerHead> head = latest.head(id).filter(found -> found.hasNext(items));
     if (ledger.isPresent() && head.isPresent()) {
+      backlogs.dryRun(latest, id, head.get());
       LedgerHead after = head.get().appended(0, replica.recoveries(), items, bytes);
       ledger.get().trim(latest, after, head.get().last(), items > 0, before, replica.clock.now());
     }
@@ -174,7 +254,7 @@ public final class LedgerLeader implements LeaderDuty {
   /** Appends the new items in one entry; replies as {@link AppendReplies} does. */
   private void append(Add add, Consumer<Reply> done) {
     Id id = add.ledger();
-    int envelopes = ENVELOPE * (add.ops().size() - 1);
+    int envelopes = (ENVELOPE + LedgerReceipts.ROW_BYTES) * (add.ops().size() - 1);
     Optional<OpenLedger> found =
         proposals.isTooLarge(add.bytes() + envelopes) ? Optional.empty() : find(id);
     if (found.isEmpty()) {
@@ -184,23 +264,36 @@ public final class LedgerLeader implements LeaderDuty {
     AppendReplies replies = new AppendReplies(add.ops().size(), done);
     Map<OpId, Consumer<Reply>> operations = new LinkedHashMap<>();
     List<Bytes> payloads = new ArrayList<>(add.ops().size());
+    LedgerReceipts.Draft named = receipts.draft(add, id);
+    LongFunction<Reply> duplicate =
+        sequence -> new DataReply.Added(sequence, audience(id), replica.known());
     for (int i = 0; i < add.ops().size(); i++) {
       int position = i;
       OpId op = add.ops().get(i);
       Consumer<Reply> callback = reply -> replies.take(position, reply);
       if (operations.containsKey(op)) {
         operations.merge(op, callback, Consumer::andThen);
-      } else if (!proposals.takeOver(operation(op, id), callback)
-          && isNew(op, id, found.get(), add.born(), callback)) {
-        operations.put(op, callback);
-        payloads.add(add.payloads().get(i));
+      } else if (!proposals.takeOver(operation(op, id), callback)) {
+        Optional<Reply> reply = found.get().sequenceOf(op).map(duplicate::apply);
+        if (reply.isEmpty()) {
+          reply =
+              op.isNamed()
+                  ? named.admit(i, payloads.size(), duplicate)
+                  : doubt(found.get(), add.born());
+        }
+        if (reply.isPresent()) {
+          callback.accept(reply.get());
+        } else {
+          operations.put(op, callback);
+          payloads.add(add.payloads().get(i));
+        }
       }
     }
     if (++additions % MEASURE_INTERVAL == 0) {
       account.touch();
     }
     if (!operations.isEmpty()) {
-      propose(add, found.get(), operations, payloads);
+      propose(add, found.get(), operations, payloads, named);
     }
   }
 
@@ -209,18 +302,32 @@ public final class LedgerLeader implements LeaderDuty {
   }
 
   private void propose(
-      Add add, OpenLedger ledger, Map<OpId, Consumer<Reply>> operations, List<Bytes> payloads) {
+      Add add,
+      OpenLedger ledger,
+      Map<OpId, Consumer<Reply>> operations,
+      List<Bytes> payloads,
+      LedgerReceipts.Draft named) {
     Id id = add.ledger();
     int count = payloads.size();
     LedgerHead before = proposed.head(id).orElse(null);
+    boolean isChunked = add.upload() != Add.NO_UPLOAD;
+    Optional<LedgerItems.Upload.Extent> upload =
+        isChunked ? uploads.unadopted(id, add.upload()) : Optional.empty();
+    long size = FieldRanges.bytes(payloads) + (upload.isPresent() ? upload.get().bytes() : 0L);
     Optional<Reply> refusal = proposals.refusal(Proposals.Demand.DATA, add.token(), count);
-    if (before == null || refusal.isPresent() || !before.hasNext(count)) {
+    if (before != null && refusal.isEmpty()) {
+      refusal = backlogs.refusal(id, before, count, size);
+    }
+    if (before == null
+        || refusal.isPresent()
+        || !before.hasNext(count)
+        || isChunked != upload.isPresent()) {
       Reply reply = before == null ? NotLeader.UNKNOWN : refusal.orElseGet(DataReply.NotNext::new);
       operations.values().forEach(done -> done.accept(reply));
       return;
     }
-    int bytes = FieldRanges.bytes(payloads) + ENVELOPE * count;
-    long index = overlay.take(bytes + 2 * ROW_BYTES);
+    int bytes = FieldRanges.bytes(payloads) + ENVELOPE * count + named.bytes();
+    long index = overlay.take(bytes + 2 * ROW_BYTES + (isChunked ? LedgerUploads.ROW_BYTES : 0));
     LedgerItems items =
         new LedgerItems(
             index,
@@ -229,8 +336,13 @@ public final class LedgerLeader implements LeaderDuty {
             replica.clock.now(),
             replica.node.world.wallClock(),
             before.total(),
-            payloads);
-    LedgerHead head = before.appended(index, replica.recoveries(), count, items.bytes());
+            payloads,
+            upload);
+    LedgerHead head = before.appended(index, replica.recoveries(), count, size);
+    if (upload.isPresent()) {
+      uploads.adopt(id, upload.get(), index, items.first());
+    }
+    named.store(index);
     overlay.put(id, StorageKeys.ofItem(id, items.first()), items, 0);
     overlay.put(id, StorageKeys.ofLedger(id), head, 0);
     Append append = new Append(id, items);
@@ -254,7 +366,12 @@ public final class LedgerLeader implements LeaderDuty {
     if (trim.batches().isEmpty() || !overlay.covers(ledger)) {
       return false;
     }
-    long index = overlay.take(ROW_BYTES + (long) ROW_BYTES / 2 * trim.batches().size());
+    long bytes = ROW_BYTES + (long) ROW_BYTES / 2 * trim.batches().size();
+    for (LedgerItems.Upload.Extent upload : trim.uploads()) {
+      bytes += LedgerUploads.removalBytes(upload);
+    }
+    long index = overlay.take(bytes);
+    trim.uploads().forEach(upload -> uploads.remove(ledger, upload));
     trim.batches()
         .forEach(first -> overlay.put(ledger, StorageKeys.ofItem(ledger, first), null, 0));
     overlay.put(
@@ -265,18 +382,11 @@ public final class LedgerLeader implements LeaderDuty {
     return true;
   }
 
-  /** Whether an item is new. If it is or may be a duplicate, {@code done} gets the reply. */
-  private boolean isNew(OpId op, Id id, OpenLedger ledger, long born, Consumer<Reply> done) {
-    Optional<Long> earlier = ledger.sequenceOf(op);
-    if (earlier.isPresent()) {
-      done.accept(new DataReply.Added(earlier.get(), audience(id), replica.known()));
-      return false;
-    }
-    if (ledger.mayForget(born)) {
-      done.accept(new ClientMessage.Forgotten(replica.known()));
-      return false;
-    }
-    return true;
+  /** Returns the rejection of an item without a receipt, if the ledger may have forgotten it. */
+  private Optional<Reply> doubt(OpenLedger ledger, long born) {
+    return ledger.mayForget(born)
+        ? Optional.of(new ClientMessage.Forgotten(replica.known()))
+        : Optional.empty();
   }
 
   private void keep(LedgerMessage.Retain retain, Consumer<Reply> done) {
@@ -292,7 +402,8 @@ public final class LedgerLeader implements LeaderDuty {
       done.accept(refusal.orElse(NotLeader.UNKNOWN));
       return;
     }
-    LedgerHead head = before.get().keeping(overlay.take(ROW_BYTES), retain.retention());
+    LedgerHead head =
+        before.get().keeping(overlay.take(ROW_BYTES), retain.retention(), retain.before());
     overlay.put(id, StorageKeys.ofLedger(id), head, 0);
     String payer = proposals.charge(Proposals.Demand.NONE, FairShare.ANONYMOUS, 1, ROW_BYTES);
     trim(id, ledger.orElseThrow(), head, retain.before());
@@ -345,18 +456,27 @@ public final class LedgerLeader implements LeaderDuty {
 
   /** Trims the oldest items during a sweep, or goes on with a long trim. */
   private void trim(Id id) {
-    if (leader.leadership.mayPropose() && overlay.covers(id)) {
+    if (mayChange(id)) {
       find(id).ifPresent(ledger -> proposed.head(id).ifPresent(head -> trim(id, ledger, head, 0)));
     }
   }
 
   private void trim(Id id, OpenLedger ledger, LedgerHead head, long before) {
     long now = replica.clock.now();
+    var unused = backlogs.measure(id, head);
     if (drop(id, head, ledger.trim(proposed, head, head.last(), false, before, now))) {
       overlay.freesSpace();
-      Reads rows = from -> dryRun(from, id, 0, 0, 0);
-      leader.readAfterLog(done -> leader.inOrder(id, 0, rows, () -> trim(id), done), refusal -> {});
+      trimLater(id);
     }
+  }
+
+  private void trimLater(Id id) {
+    Reads rows = from -> dryRun(from, id, 0, 0, 0);
+    leader.readAfterLog(done -> leader.inOrder(id, 0, rows, () -> trim(id), done), refusal -> {});
+  }
+
+  private boolean mayChange(Id id) {
+    return leader.leadership.mayPropose() && overlay.covers(id);
   }
 
   /** Whether an item has yet to exceed its age, as far as the log has persisted the clock. */
@@ -370,6 +490,7 @@ public final class LedgerLeader implements LeaderDuty {
   @Override
   public void reset() {
     open.clear();
+    backlogs.reset();
   }
 
   private Optional<OpenLedger> find(Id id) {

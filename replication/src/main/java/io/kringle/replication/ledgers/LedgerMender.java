@@ -31,6 +31,9 @@ final class LedgerMender {
   private long first;
   private long next;
 
+  /** According to the holds, whose row may be missing or of another age than the head. */
+  private long heldFrom = LedgerHead.NOT_HELD;
+
   private LedgerMender(ArcStorage.Batch batch, Codec codec) {
     this.batch = batch;
     this.codec = codec;
@@ -55,6 +58,10 @@ final class LedgerMender {
     Stored value = RecordChecksum.open(codec, row.record()).orElse(null);
     if (value instanceof LedgerHead found) {
       head = found;
+    } else if (value instanceof LedgerHead.Holds holds) {
+      heldFrom = holds.heldFrom();
+    } else if (value instanceof LedgerItems.Receipt receipt && receipt.sequence() > head.last()) {
+      batch.removeRecord(ledger, row.key());
     } else if (value instanceof LedgerItems items) {
       if (items.first() < head.first() || items.last() > head.last()) {
         batch.removeRecord(ledger, row.key());
@@ -74,12 +81,13 @@ final class LedgerMender {
       dropRun();
       first = head.last() + 1;
     }
-    if (first != head.first()) {
-      batch.putRecord(
-          ledger,
-          StorageKeys.ofLedger(ledger),
-          RecordChecksum.close(codec, head.trimmed(head.index(), first, head.index())));
+    LedgerHead mended =
+        first == head.first() ? head : head.trimmed(head.index(), first, head.index());
+    mended = mended.holding(head.index(), Math.min(heldFrom, head.last() + 1));
+    if (!mended.equals(head)) {
+      batch.putRecord(ledger, StorageKeys.ofLedger(ledger), RecordChecksum.close(codec, mended));
     }
+    heldFrom = LedgerHead.NOT_HELD;
     run.clear();
     head = LedgerHead.NONE;
   }

@@ -8,6 +8,7 @@ import io.kringle.common.access.Grant;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.replication.Records;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
@@ -15,6 +16,7 @@ import io.kringle.replication.messages.DataReply.Added;
 import io.kringle.replication.messages.DataReply.NotNext;
 import io.kringle.replication.messages.DataReply.WriteAllReply;
 import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.timing.SlowLog;
 import io.kringle.ring.Codec;
@@ -36,9 +38,13 @@ public sealed interface LedgerMessage extends ClientMessage {
       return name().id();
     }
 
-    /** Names the topic, which is the last part also of the ledger of its chunks. */
     default String target() {
-      return GatewayCallers.topic(name().parts().get(name().parts().size() - 1));
+      return GatewayCallers.topic(text());
+    }
+
+    /** Returns the name for people. */
+    default String text() {
+      return name().parts().get(name().parts().size() - 1);
     }
   }
 
@@ -49,9 +55,19 @@ public sealed interface LedgerMessage extends ClientMessage {
    * @param ops one operation id per payload
    * @param born a lower bound of the arc's log index at the first attempt of any item
    * @param token the {@linkplain Grant#label label} of the token for which a member sends it
+   * @param upload the upload that the only item adopts, or {@link #NO_UPLOAD}
+   * @param positions those of the items that come from an outbox
    */
-  record Add(LedgerName name, List<OpId> ops, List<Bytes> payloads, long born, String token)
+  record Add(
+      LedgerName name,
+      List<OpId> ops,
+      List<Bytes> payloads,
+      long born,
+      String token,
+      long upload,
+      List<OutboxPosition.InBatch> positions)
       implements LedgerMessage, ByName, Mutation, SentOnce {
+    public static final long NO_UPLOAD = 0;
 
     public Add {
 
@@ -60,21 +76,40 @@ public sealed interface LedgerMessage extends ClientMessage {
       payloads = List.copyOf(payloads);
       FieldRanges.items(ops, payloads);
       Grant.checkLabel(token);
+      positions = Ranges.atMost("the positions", ops.size(), positions);
+      if (upload != NO_UPLOAD) {
+        Ranges.atMost("the items that adopt an upload", 1, ops);
+      }
+    }
+
+    /** Creates a request for items without chunks. */
+    public Add(LedgerName name, List<OpId> ops, List<Bytes> payloads, long born, String token) {
+      this(name, ops, payloads, born, token, NO_UPLOAD, List.of());
     }
 
     /** Returns this request in the name of a token. */
     public Add chargedTo(String label) {
-      return label.equals(token) ? this : new Add(name, ops, payloads, born, label);
+      return label.equals(token)
+          ? this
+          : new Add(name, ops, payloads, born, label, upload, positions);
     }
 
     @Override
     public Add bornAt(long applied) {
-      return new Add(name, ops, payloads, Math.max(born, applied), token);
+      return new Add(name, ops, payloads, Math.max(born, applied), token, upload, positions);
     }
 
-    /** Returns the size of the payloads. */
+    Optional<OutboxPosition> positionOf(int item) {
+      return OutboxPosition.InBatch.find(positions, item);
+    }
+
+    /** Returns the size of the payloads and the positions. */
     public int bytes() {
-      return FieldRanges.bytes(payloads);
+      int bytes = FieldRanges.bytes(payloads);
+      for (OutboxPosition.InBatch each : positions) {
+        bytes += each.position().bytes();
+      }
+      return bytes;
     }
 
     @Override
@@ -141,6 +176,46 @@ public sealed interface LedgerMessage extends ClientMessage {
       Ranges.notNegative("an item number", before);
     }
   }
+
+  /** Stores a chunk; see {@link Ledgers#addChunk}. Idempotent. */
+  record AddChunk(LedgerName name, long upload, int number, Bytes chunk, String token)
+      implements LedgerMessage, ByName, Mutation, SentOnce {
+    public AddChunk {
+      Ranges.within("the number of a chunk", number, 0, LedgerItems.Upload.MAX_CHUNKS - 1);
+      Grant.checkLabel(token);
+    }
+
+    @Override
+    public Optional<SlowLog.Subject> subject(Codec codec) {
+      return Optional.of(new SlowLog.Subject("publish", target(), token));
+    }
+  }
+
+  /** The reply to {@link AddChunk}: the number of chunks that the upload has. */
+  record ChunkAdded(int chunks) implements LedgerMessage, Reply {}
+
+  /** Requests a chunk. */
+  record ReadChunk(LedgerName name, long upload, int number)
+      implements LedgerMessage, ByName, SentOnce {
+    public ReadChunk {
+      Ranges.within("the number of a chunk", number, 0, LedgerItems.Upload.MAX_CHUNKS - 1);
+    }
+  }
+
+  /** The reply to {@link ReadChunk}. */
+  record ChunkReply(Optional<Bytes> chunk) implements LedgerMessage, Reply {
+    @Override
+    public long valueBytes() {
+      return chunk.map(Bytes::size).orElse(0);
+    }
+  }
+
+  /** Changes a hold; see {@link Ledgers#hold}. Idempotent. */
+  record ChangeHold(LedgerName name, Ledgers.Hold hold)
+      implements LedgerMessage, ByName, Mutation {}
+
+  /** The reply to {@link ChangeHold}. */
+  record HoldReply(Ledgers.HoldResult result) implements LedgerMessage, Reply {}
 
   /** Requests the summary of a ledger. */
   record DescribeLedger(LedgerName name) implements LedgerMessage, ByName, SentOnce {}
@@ -209,6 +284,15 @@ public sealed interface LedgerMessage extends ClientMessage {
         .add(342, Ledgers.Summary.class)
         .addCarried(345, AddAll.class)
         .addCarried(346, AddAllReply.class)
-        .add(502, LedgerName.class);
+        .add(502, LedgerName.class)
+        .addCarried(555, AddChunk.class)
+        .addCarried(556, ChunkAdded.class)
+        .addCarried(557, ReadChunk.class)
+        .addCarried(558, ChunkReply.class)
+        .addCarried(559, ChangeHold.class)
+        .addCarried(560, HoldReply.class)
+        .add(561, Ledgers.Hold.class)
+        .add(562, Ledgers.HoldResult.class)
+        .add(563, Ledgers.Backlog.class);
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.replication.ledgers;
 import io.kringle.common.Bytes;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
+import io.kringle.replication.Records;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import java.util.ArrayList;
@@ -31,8 +32,14 @@ final class LedgerPageBuilder {
     this.epochs = head.epochsIn(epoch);
     this.head = head;
     this.now = now;
-    this.first = head.first();
-    this.next = Math.max(head.first(), after + 1);
+    this.first = firstWorthReading(head);
+    this.next = Math.max(first, after + 1);
+  }
+
+  /** The trim of a released backlog takes a while, and a page must not read all of it meanwhile. */
+  private static long firstWorthReading(LedgerHead head) {
+    long kept = Math.min(head.last() + 1 - head.retention().items(), head.backlogFrom());
+    return kept - head.first() > Records.MAX_BATCH ? kept : head.first();
   }
 
   long next() {

@@ -47,6 +47,38 @@ public record LedgerReader(
         ledger, read(LedgerHead.class, ledger, StorageKeys.ofLedger(ledger)).or(LedgerHead.NONE));
   }
 
+  /** Returns the holds of a ledger; empty if they are corrupt. */
+  Optional<LedgerHead.Holds> holds(Id ledger) {
+    return reportIfCorrupt(
+        ledger,
+        read(LedgerHead.Holds.class, ledger, StorageKeys.ofHolds(ledger))
+            .or(LedgerHead.Holds.NONE));
+  }
+
+  /** Returns a receipt, or {@link LedgerItems.Receipt#NONE}; empty if it is corrupt. */
+  Optional<LedgerItems.Receipt> receipt(Id ledger, String key) {
+    return reportIfCorrupt(
+        ledger, read(LedgerItems.Receipt.class, ledger, key).or(LedgerItems.Receipt.NONE));
+  }
+
+  /** Returns an upload, which has no chunks if it is unknown; empty if it is corrupt. */
+  Optional<LedgerItems.Upload> upload(Id ledger, long upload) {
+    LedgerItems.Upload none =
+        new LedgerItems.Upload(0, new LedgerItems.Upload.Extent(upload, 0, 0), 0, 0);
+    return reportIfCorrupt(
+        ledger,
+        read(LedgerItems.Upload.class, ledger, StorageKeys.ofUpload(ledger, upload)).or(none));
+  }
+
+  /** Returns the reply to a read of a chunk; empty if the chunk is corrupt. */
+  Optional<LedgerMessage.ChunkReply> chunk(Id ledger, long upload, int number) {
+    RowRead<LedgerItems.Upload.Chunk> row =
+        read(LedgerItems.Upload.Chunk.class, ledger, StorageKeys.ofChunk(ledger, upload, number));
+    LedgerMessage.ChunkReply reply =
+        new LedgerMessage.ChunkReply(row.value().map(LedgerItems.Upload.Chunk::bytes));
+    return reportIfCorrupt(ledger, Optional.of(reply).filter(any -> !row.isDamaged()));
+  }
+
   /**
    * Returns the batch that contains a retained item; empty if it is corrupt. A batch is stored
    * under its first item, so a read that starts within a batch searches backwards.
@@ -106,16 +138,19 @@ public record LedgerReader(
     LedgerPageBuilder page =
         new LedgerPageBuilder(head, 0, replica.clock.now(), replica.recoveries());
     long bytes = 0;
+    int chunkBytes = 0;
     while (page.wantsMore() && page.build().items().isEmpty()) {
       Optional<LedgerItems> batch = items(ledger, head, page.next());
       if (batch.isEmpty()) {
         return Optional.empty();
       }
       page.add(batch.get());
-      bytes = head.total() - batch.get().begin() - batch.get().bytes();
+      bytes = head.total() - batch.get().begin() - batch.get().size();
+      chunkBytes = batch.get().chunkBytes();
     }
     Ledgers.Page oldest = page.build();
     bytes += oldest.items().stream().mapToLong(item -> item.payload().size()).sum();
+    bytes += oldest.items().isEmpty() ? 0 : chunkBytes;
     return Optional.of(
         new Ledgers.Summary(
             head.first(),
@@ -124,6 +159,8 @@ public record LedgerReader(
             bytes,
             head.retention(),
             audience,
-            oldest.epochs()));
+            oldest.epochs(),
+            BacklogStart.read(this, ledger, head)
+                .map(start -> start.backlog(head, replica.clock.now()))));
   }
 }

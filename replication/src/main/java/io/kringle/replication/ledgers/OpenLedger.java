@@ -23,6 +23,8 @@ final class OpenLedger {
   /** The maximum number of items that one entry trims, rounded up to a whole batch. */
   private static final int MAX_TRIM = 1_024;
 
+  private static final int MAX_TRIMMED_UPLOADS = 32;
+
   /**
    * Appends trim single items in steps of up to this many bytes, {@value #STEP_ITEMS} items, and an
    * eighth of the retention. The leader then reads per step, not per item.
@@ -58,16 +60,19 @@ final class OpenLedger {
       long last,
       long beginOfLast,
       long time,
-      long index) {}
+      long index,
+      Optional<LedgerItems.Upload.Extent> upload) {}
 
   /**
    * The oldest items that a ledger can drop.
    *
    * @param batches the numbers at which their batches may start
+   * @param uploads their chunks; the sweep finds those of a small item within a step
    * @param first the first item that stays
    * @param forgotten the log index of the last batch
    */
-  record Trim(List<Long> batches, long first, long forgotten) {}
+  record Trim(
+      List<Long> batches, List<LedgerItems.Upload.Extent> uploads, long first, long forgotten) {}
 
   private OpenLedger(Id id, long forgotten) {
     this.id = id;
@@ -146,8 +151,11 @@ final class OpenLedger {
     long first = head.first();
     expiresAt = first > head.last() ? 0 : expiry(isStep ? now : newest, bounds);
     List<Long> batches = new ArrayList<>();
+    List<LedgerItems.Upload.Extent> uploads = new ArrayList<>();
     long index = 0;
-    while (first <= stored && first < head.first() + MAX_TRIM) {
+    while (first <= stored
+        && first < head.first() + MAX_TRIM
+        && uploads.size() < MAX_TRIMMED_UPLOADS) {
       Oldest next = oldest(reader, head, stored, first, isStep).orElse(null);
       if (next == null
           || (first >= before
@@ -155,10 +163,11 @@ final class OpenLedger {
         break;
       }
       LongStream.rangeClosed(first, next.lastBatch()).forEach(batches::add);
+      next.upload().ifPresent(uploads::add);
       first = next.last() + 1;
       index = next.index();
     }
-    return new Trim(batches, first, index);
+    return new Trim(batches, uploads, first, index);
   }
 
   private static long expiry(long time, Retention bounds) {
@@ -192,13 +201,13 @@ final class OpenLedger {
     long maxBytes = Math.min(STEP_BYTES, bounds.bytes() / STEPS_PER_RETENTION);
     int maxItems = Math.min(STEP_ITEMS, bounds.items() / STEPS_PER_RETENTION);
     // The later items may be larger than the first.
-    long items = Math.min(maxItems, maxBytes / (2 * begin.bytes() + 1));
+    long items = Math.min(maxItems, maxBytes / (2 * begin.size() + 1));
     if (begin.ops().size() > 1 || items < 2) {
       return begin;
     }
     return reader
         .items(id, head, Math.min(begin.first() + items - 1, stored))
-        .filter(end -> end.begin() + end.bytes() - begin.begin() <= maxBytes)
+        .filter(end -> end.begin() + end.size() - begin.begin() <= maxBytes)
         .orElse(begin);
   }
 
@@ -206,6 +215,13 @@ final class OpenLedger {
     int sizeOfLast = items.payloads().get(items.payloads().size() - 1).size();
     long beginOfLast = items.begin() + items.bytes() - sizeOfLast;
     return new Oldest(
-        first, isStep, items.first(), items.last(), beginOfLast, items.time(), items.index());
+        first,
+        isStep,
+        items.first(),
+        items.last(),
+        beginOfLast,
+        items.time(),
+        items.index(),
+        items.upload());
   }
 }

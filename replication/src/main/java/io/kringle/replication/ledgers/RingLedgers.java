@@ -4,12 +4,16 @@ import io.kringle.Retention;
 import io.kringle.common.Bytes;
 import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Reads;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.ledgers.LedgerMessage.AddAllReply;
+import io.kringle.replication.ledgers.LedgerMessage.AddChunk;
+import io.kringle.replication.ledgers.LedgerMessage.ChangeHold;
+import io.kringle.replication.ledgers.LedgerMessage.ReadChunk;
 import io.kringle.replication.ledgers.LedgerMessage.ReadLedger;
 import io.kringle.replication.ledgers.LedgerMessage.Retain;
 import io.kringle.replication.messages.ClientMessage.Reply;
@@ -24,8 +28,10 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -35,6 +41,7 @@ public final class RingLedgers implements Ledgers {
   private final OperationClient client;
   private final OperationServer server;
   private final List<Listener> listeners = new ArrayList<>();
+  private final Set<LedgerBacklogs> backlogs = new LinkedHashSet<>();
   private final AppendBundler bundler;
   private final AppendQueue queue;
   private final long session;
@@ -53,9 +60,13 @@ public final class RingLedgers implements Ledgers {
   public void register() {
     server.node.onLeadershipChanged(() -> listeners.forEach(Listener::onLeadershipChanged));
     server.groups.subjects.addMender(LedgerMender::mend);
-    server.groups.subjects.addDuty(leader -> new LedgerLeader(leader, listeners));
+    server.groups.subjects.addDuty(leader -> new LedgerLeader(leader, listeners, backlogs));
     server.on(LedgerMessage.Add.class, this::add);
     server.on(LedgerMessage.AddAll.class, this::addAll);
+    server.on(AddChunk.class, this::receiveChunk);
+    server.onLeader(
+        ReadChunk.class, ReadChunk::ledger, LedgerLeader.class, LedgerLeader::readChunk);
+    server.onLeader(ChangeHold.class, ChangeHold::ledger, LedgerLeader.class, LedgerLeader::hold);
     server.onLeader(Retain.class, Retain::ledger, LedgerLeader.class, LedgerLeader::retain);
     server.onLeader(
         ReadLedger.class, ReadLedger::ledger, LedgerLeader.class, LedgerLeader::readLedger);
@@ -77,38 +88,105 @@ public final class RingLedgers implements Ledgers {
         all.adds(), this::add, each -> reply.accept(AddAllReply.of(each.toArray(Reply[]::new))));
   }
 
+  private void receiveChunk(AddChunk add, Consumer<Reply> reply) {
+    client.node.callers.claim(add.token());
+    String payer = server.payer(add.token());
+    server
+        .leading(add.ledger(), LedgerLeader.class, reply)
+        .ifPresent(at -> at.addChunk(add, payer, reply));
+  }
+
   private OpId nextOperation() {
     return new OpId(session, operations++);
   }
 
   @Override
   public void append(
-      LedgerName ledger,
-      Optional<String> once,
-      Bytes payload,
-      Duration timeout,
-      Consumer<Result<Appended>> done) {
-    OpId operation = once.map(key -> OpId.named(ledger.id(), key)).orElseGet(this::nextOperation);
+      LedgerName ledger, NewItem item, Duration timeout, Consumer<Result<Appended>> done) {
+    Optional<String> key =
+        item.position()
+            .map(position -> position.sender() + "/" + position.cursor().message())
+            .or(item::key);
+    OpId operation = key.isPresent() ? OpId.named(ledger.id(), key.get()) : nextOperation();
     int max = ReplicationConfig.MAX_RECORD_BYTES;
-    if (payload.size() > max) {
-      String reason = "the item to append has " + payload.size() + " bytes; the maximum is " + max;
+    if (item.payload().size() > max) {
+      String reason =
+          "the item to append has " + item.payload().size() + " bytes; the maximum is " + max;
       client.fail(done, Failure.Kind.TOO_LARGE, reason);
     } else {
       queue.add(
           ledger,
           operation,
-          payload,
+          item,
           timeout,
-          result -> done.accept(result.then(RingLedgers::appended)));
+          result -> done.accept(result.then(reply -> appended(reply, item))));
     }
   }
 
-  private static Result<Appended> appended(Reply reply) {
-    return reply instanceof DataReply.NotNext
-        ? Result.failed(
-            Failure.Kind.REFUSED, "the ledger (append-only log) has used up its numbers")
-        : OperationClient.as(
-            Added.class, added -> new Appended(added.sequence(), added.audience()), reply);
+  private static Result<Appended> appended(Reply reply, NewItem item) {
+    if (!(reply instanceof DataReply.NotNext)) {
+      return OperationClient.as(
+          Added.class, added -> new Appended(added.sequence(), added.audience()), reply);
+    } else if (item.upload() != LedgerMessage.Add.NO_UPLOAD) {
+      return Result.failed(Failure.Kind.UNAVAILABLE, "the chunks of the item have expired; retry");
+    } else if (item.position().isPresent()) {
+      return Result.failed(Failure.Kind.UNAVAILABLE, "a later version of the outbox is being sent");
+    }
+    return Result.failed(
+        Failure.Kind.REFUSED, "the ledger (append-only log) has used up its numbers");
+  }
+
+  @Override
+  public void addChunk(
+      LedgerName ledger,
+      long upload,
+      int number,
+      Bytes chunk,
+      Duration timeout,
+      Consumer<Result<Integer>> done) {
+    String token =
+        client.node.callers.ofRequest.apply(
+            new AddChunk(ledger, upload, number, chunk, FairShare.ANONYMOUS));
+    client.call(
+        ledger.id(),
+        new AddChunk(ledger, upload, number, chunk, token),
+        timeout,
+        LedgerMessage.ChunkAdded.class,
+        LedgerMessage.ChunkAdded::chunks,
+        done);
+  }
+
+  @Override
+  public void readChunk(
+      LedgerName ledger,
+      long upload,
+      int number,
+      Duration timeout,
+      Consumer<Result<Optional<Bytes>>> done) {
+    client.call(
+        ledger.id(),
+        new ReadChunk(ledger, upload, number),
+        timeout,
+        LedgerMessage.ChunkReply.class,
+        LedgerMessage.ChunkReply::chunk,
+        done);
+  }
+
+  @Override
+  public void hold(
+      LedgerName ledger, Hold hold, Duration timeout, Consumer<Result<HoldResult>> done) {
+    client.call(
+        ledger.id(),
+        new ChangeHold(ledger, hold),
+        timeout,
+        LedgerMessage.HoldReply.class,
+        LedgerMessage.HoldReply::result,
+        done);
+  }
+
+  @Override
+  public List<Backlog> notableBacklogs() {
+    return backlogs.stream().flatMap(LedgerBacklogs::notable).toList();
   }
 
   @Override

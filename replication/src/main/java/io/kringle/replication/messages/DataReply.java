@@ -102,6 +102,9 @@ public sealed interface DataReply extends ClientMessage.Reply {
     }
   }
 
-  /** Rejects an append without effect, because its ledger has no next number. */
+  /**
+   * Rejects an append without effect, because its ledger has no next number, no longer has its
+   * chunks, or knows a later version of its outbox.
+   */
   record NotNext() implements DataReply, MutationReply {}
 }

@@ -8,6 +8,7 @@ import io.kringle.replication.Edit;
 import io.kringle.replication.Epochs;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LedgerEpochs;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.backup.BackupMessage;
@@ -61,7 +62,7 @@ import io.kringle.spi.RestorePlan;
 
 /**
  * Assigns the numbers that identify replication's message types on the wire: 100 to 199, 300 to
- * 349, 459 to 463, and 500 to 549. It lists those of Raft, of requests and of the stored formats;
+ * 349, 459 to 463, and 500 to 569. It lists those of Raft, of requests and of the stored formats;
  * each subject adds its own. The ring registers {@code Peer} and {@code Endpoint}.
  */
 public final class ReplicationWireNumbers {
@@ -240,6 +241,15 @@ public final class ReplicationWireNumbers {
         .addCarried(149, UnreadableRanges.class)
         .add(343, UnreadableRanges.Range.class)
         .add(461, TermStart.class)
-        .add(462, CommittedTerms.class);
+        .add(462, CommittedTerms.class)
+        .addCarried(550, LedgerHead.Holds.class)
+        .add(551, LedgerHead.Holds.Hold.class)
+        .addCarried(552, LedgerItems.Upload.class)
+        .add(553, LedgerItems.Upload.Extent.class)
+        .addCarried(554, LedgerItems.Upload.Chunk.class)
+        .addCarried(564, LedgerItems.Receipt.class)
+        .add(565, OutboxPosition.class)
+        .add(566, OutboxPosition.Cursor.class)
+        .add(567, OutboxPosition.InBatch.class);
   }
 }

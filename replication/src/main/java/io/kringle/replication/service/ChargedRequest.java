@@ -5,7 +5,6 @@ import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.replication.records.RecordMessage;
 import io.kringle.replication.timing.NamedRequest;
 import io.kringle.ring.Message;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,10 +20,10 @@ public interface ChargedRequest extends NamedRequest {
       return Optional.of(charged.target());
     } else if (request instanceof RecordMessage.WriteRequest write) {
       return Optional.of(GatewayCallers.record(write.key()));
+    } else if (request instanceof LedgerMessage.AddChunk chunk) {
+      return Optional.of(chunk.target());
     } else if (request instanceof LedgerMessage.Add add) {
-      // Messages and their chunks are in ledgers that are named after the topic alone.
-      List<String> names = add.name().parts().stream().filter(part -> !part.isEmpty()).toList();
-      return names.size() == 1 ? Optional.of(GatewayCallers.topic(names.get(0))) : Optional.empty();
+      return Optional.of(add.target());
     }
     return Optional.empty();
   }

@@ -51,13 +51,23 @@ final class BackupRowsTest {
   private static Row head(long first, long last, long total) {
     return new Row(
         StorageKeys.ofLedger(ID),
-        new LedgerHead(0, first, last, total, 0, Retention.DEFAULT, LedgerEpochs.NONE));
+        new LedgerHead(
+            0,
+            first,
+            last,
+            total,
+            0,
+            Retention.DEFAULT,
+            LedgerEpochs.NONE,
+            LedgerHead.NOT_HELD,
+            0));
   }
 
   private static Row items(long first, long time, long begin, Bytes payload) {
     return new Row(
         StorageKeys.ofItem(ID, 1),
-        new LedgerItems(0, first, List.of(new OpId(1, 1)), time, 0, begin, List.of(payload)));
+        new LedgerItems(
+            0, first, List.of(new OpId(1, 1)), time, 0, begin, List.of(payload), Optional.empty()));
   }
 
   private static Row item(String key, Bytes value) {

@@ -7,6 +7,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.LedgerName;
+import io.kringle.replication.Ledgers;
 import io.kringle.replication.Ledgers.Appended;
 import io.kringle.replication.Ledgers.Item;
 import io.kringle.replication.Ledgers.Page;
@@ -15,6 +16,7 @@ import io.kringle.replication.protocol.Cluster;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +33,7 @@ final class LedgerBatchTest {
   private static final LedgerName LEDGER_NAME = LedgerName.of("news");
   private static final Id LEDGER = LEDGER_NAME.id();
 
+  private final Set<String> keys = new HashSet<>();
   private final Cluster cluster =
       new Cluster(4, ReplicationConfig.DEFAULT.withAuditEvery(Duration.ofSeconds(30)));
 
@@ -58,8 +61,14 @@ final class LedgerBatchTest {
     return cluster.live().stream().filter(node -> node != leader).findFirst().orElseThrow();
   }
 
+  /** Each key that was appended has a receipt. */
+  private long rowsWithoutReceipts() {
+    return (long) leader().disk.records() - keys.size();
+  }
+
   /** Each is known by its text. */
   private List<Cluster.Answer<Appended>> begin(Cluster.Node at, List<String> texts) {
+    keys.addAll(texts);
     List<Cluster.Answer<Appended>> answers = new ArrayList<>();
     texts.forEach(text -> answers.add(new Cluster.Answer<>()));
     at.later(
@@ -71,8 +80,7 @@ final class LedgerBatchTest {
                 .ledgers()
                 .append(
                     LEDGER_NAME,
-                    Optional.of(text),
-                    Bytes.utf8(text),
+                    Ledgers.NewItem.of(Bytes.utf8(text), Optional.of(text)),
                     Cluster.TIMEOUT,
                     answers.get(i));
           }
@@ -124,7 +132,7 @@ final class LedgerBatchTest {
   void batchedItemsAreNumberedInOrderAndStoredAsOneRecord() {
     assertThat(appendAll(follower(), "a", "b", "c")).containsExactly(2L, 3L, 4L);
     settle();
-    assertThat(leader().disk.records()).as("the ledger, the first, and the others").isEqualTo(3);
+    assertThat(rowsWithoutReceipts()).as("the ledger, the first, and the others").isEqualTo(3);
     for (Cluster.Node node : cluster.live()) {
       assertThat(read(node, 0))
           .isEqualTo(
@@ -162,7 +170,7 @@ final class LedgerBatchTest {
         .containsExactly(item(6, "a5"), item(7, "b1"), item(8, "b2"));
     appendAll(follower(), "c");
     settle();
-    assertThat(leader().disk.records()).as("the ledger, those of b, and c").isEqualTo(3);
+    assertThat(rowsWithoutReceipts()).as("the ledger, those of b, and c").isEqualTo(3);
   }
 
   @Test
@@ -179,7 +187,7 @@ final class LedgerBatchTest {
     for (long last = 2; last <= 120; last++) {
       appendAll(follower(), "a" + last);
       if (last > 80) {
-        stored.add(leader().disk.records() - 1L);
+        stored.add(rowsWithoutReceipts() - 1L);
         assertThat(read(follower(), 0).first()).isEqualTo(last - 79);
       }
     }

@@ -13,6 +13,7 @@ import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.raft.ReplicaFixture;
 import io.kringle.ring.Id;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,7 +43,8 @@ final class LedgerMenderTest {
                       0,
                       0,
                       number,
-                      List.of(Bytes.utf8("" + number)));
+                      List.of(Bytes.utf8("" + number)),
+                      Optional.empty());
               rows.putRecord(
                   LEDGER,
                   StorageKeys.ofItem(LEDGER, number),

@@ -160,9 +160,7 @@ final class LedgerTest {
                     at.replication
                         .ledgers()
                         .append(
-                            ledger,
-                            Optional.of(key),
-                            Bytes.utf8(payload),
+                            ledger, Ledgers.NewItem.of(Bytes.utf8(payload), Optional.of(key)),
                             Cluster.TIMEOUT,
                             answer)))
         .sequence();

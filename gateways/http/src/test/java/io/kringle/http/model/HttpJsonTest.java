@@ -33,7 +33,9 @@ final class HttpJsonTest {
             + "'}}",
         QueueStatus.class);
     assertRoundTrip("{'id':'a','new':true}", EnqueuedTask.class);
-    assertRoundTrip("{'items':10,'bytes':1048576,'ageMillis':60000}", Retention.class);
+    assertRoundTrip(
+        "{'items':10,'bytes':1048576,'ageMillis':60000,'backlogBytes':4096,'whenFull':'drop-oldest'}",
+        Retention.class);
     assertRoundTrip("{'sequence':1,'subscribers':2}", PublishResult.class);
     assertRoundTrip("{'nodes':1,'exact':true,'depth':2}", BroadcastReach.class);
     for (LeaveProgress.State state : LeaveProgress.State.values()) {

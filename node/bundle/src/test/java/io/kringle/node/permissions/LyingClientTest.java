@@ -23,6 +23,7 @@ import io.kringle.ManycastReplies;
 import io.kringle.Names;
 import io.kringle.QueueStatus;
 import io.kringle.StoreChange;
+import io.kringle.TaskOptions;
 import io.kringle.WriteCondition;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
@@ -49,9 +50,10 @@ import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.protocol.admin.TopicIndex;
-import io.kringle.pubsub.protocol.support.MessageChunks;
 import io.kringle.replication.Edit;
 import io.kringle.replication.LedgerName;
+import io.kringle.replication.Ledgers;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.replication.Records;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
@@ -64,6 +66,9 @@ import io.kringle.replication.watches.HintMessage;
 import io.kringle.replication.watches.WatchMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.protocol.origin.Producer;
+import io.kringle.tasks.protocol.support.Partitions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -387,6 +392,30 @@ class LyingClientTest {
   }
 
   @Test
+  void aPublisherCannotSpeakForAnOutbox() {
+    Liar liar = ring.liar(grant(PUBLISH, OWN));
+    List<OutboxPosition.InBatch> forged =
+        List.of(new OutboxPosition.InBatch(0, new OutboxPosition(Id.ZERO, 1, List.of(1L))));
+    TaskMessage.NewTask task = Producer.task(Bytes.EMPTY, TaskOptions.DEFAULT);
+
+    assertFails(
+        Failure.Kind.REFUSED,
+        liar.ask(
+            new LedgerMessage.Add(
+                LedgerName.of(OWN),
+                List.of(OpId.named(Id.ZERO, "key")),
+                List.of(Bytes.EMPTY),
+                0,
+                FairShare.ANONYMOUS,
+                LedgerMessage.Add.NO_UPLOAD,
+                forged)));
+    assertFails(
+        Failure.Kind.REFUSED,
+        liar.ask(
+            Partitions.collection(OWN, 0), new TaskMessage.Enqueue(OWN, 0, List.of(task), forged)));
+  }
+
+  @Test
   void aConsumerNeitherPublishesNorDeletes() {
     Liar liar = ring.liar(grant(WORK, OWN));
     IndexMessage.IndexEntry durable =
@@ -395,10 +424,15 @@ class LyingClientTest {
         new IndexMessage.IndexEntry(IndexMessage.Kind.DURABLE, "secret", OWN);
 
     assertDenied(liar.ask(add(LedgerName.of(OWN), Bytes.EMPTY)));
-    assertDenied(liar.ask(add(MessageChunks.ledger(OWN), Bytes.EMPTY)));
-    assertDenied(liar.ask(ConsumerMessage.collection(durable), new DeleteConsumer(durable)));
+    assertDenied(liar.ask(new LedgerMessage.AddChunk(LedgerName.of(OWN), 1, 0, Bytes.EMPTY, "")));
+    assertFails(
+        Failure.Kind.REFUSED,
+        liar.ask(
+            new LedgerMessage.ChangeHold(
+                LedgerName.of(OWN), new Ledgers.Hold("group other", 1, Optional.empty(), 0))));
+    assertDenied(liar.ask(ConsumerMessage.collection(durable), new DeleteConsumer(durable, false)));
     assertDenied(liar.ask(ConsumerMessage.collection(secret), new ReadConsumer(secret)));
-    assertDenied(liar.ask(new LedgerMessage.ReadLedger(MessageChunks.ledger("secret"), 0)));
+    assertDenied(liar.ask(new LedgerMessage.ReadChunk(LedgerName.of("secret"), 1, 0)));
     assertDenied(
         liar.ask(
             new LedgerMessage.ReadLedger(

@@ -233,6 +233,7 @@ record NamedOperations(Operations table) {
     used("describe", KringleTopics::describe, READ, MONITOR);
     used("list", (topics, name) -> topics.list(name, ""), MONITOR);
     used("deleteSubscription", (topics, name) -> topics.deleteSubscription(name, "d"), ADMIN);
+    used("deleteGroup", (topics, name) -> topics.deleteGroup(name, "unused"), ADMIN);
     used("delete", KringleTopics::delete, ADMIN);
     topics("setRetention", (topics, name) -> topics.setRetention(name, Retention.DEFAULT), ADMIN);
   }

@@ -14,7 +14,6 @@ import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.IndexPage;
 import io.kringle.pubsub.messages.IndexMessage.Kind;
-import io.kringle.pubsub.protocol.support.MessageChunks;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers.Summary;
@@ -83,20 +82,11 @@ public final class TopicInspector {
   /** Describes a topic; empty if it does not exist. */
   public Async<Optional<TopicStatus>> describe(String topic) {
     return summary(LedgerName.of(topic))
-        .then(
-            messages ->
-                summary(MessageChunks.ledger(topic))
-                    .then(
-                        chunks ->
-                            index
-                                .consumers(topic, "")
-                                .then(page -> status(topic, messages, chunks, page))))
+        .then(messages -> index.consumers(topic, "").then(page -> status(topic, messages, page)))
         .map(status -> Optional.of(status).filter(TopicInspector::exists));
   }
 
-  private Async<TopicStatus> status(
-      String topic, Summary messages, Summary chunks, IndexPage page) {
-    long bytes = messages.first() > messages.last() ? 0 : messages.bytes() + chunks.bytes();
+  private Async<TopicStatus> status(String topic, Summary messages, IndexPage page) {
     Async<List<TopicStatus.Group>> allGroups =
         findAll(ofKind(Kind.GROUP, page), entry -> group(entry, messages));
     return findAll(ofKind(Kind.DURABLE, page), entry -> durable(entry, messages))
@@ -109,7 +99,7 @@ public final class TopicInspector {
                             messages.retention(),
                             messages.first(),
                             messages.last(),
-                            bytes,
+                            messages.bytes(),
                             messages.audience(),
                             sorted(durables, TopicStatus.Durable::name),
                             sorted(groups, TopicStatus.Group::name),

@@ -18,7 +18,8 @@ import java.util.stream.LongStream;
  * gaps.
  */
 public final class RecentMessages {
-  private static final int INITIAL_CAPACITY = 4;
+  private static final byte[][] NO_PAYLOADS = {};
+  private static final long[] NO_NUMBERS = {};
 
   private static final byte[] DROPPED = {};
 
@@ -30,12 +31,12 @@ public final class RecentMessages {
   private final LongConsumer resized;
 
   /** Bare arrays, since the garbage collector copies each kept object of each topic. */
-  private byte[][] payloads = new byte[INITIAL_CAPACITY][];
+  private byte[][] payloads = NO_PAYLOADS;
 
   /** The cumulative bytes before each message. */
-  private long[] begins = new long[INITIAL_CAPACITY];
+  private long[] begins = NO_NUMBERS;
 
-  private long[] times = new long[INITIAL_CAPACITY];
+  private long[] times = NO_NUMBERS;
 
   private int first;
   private int size;
@@ -62,9 +63,9 @@ public final class RecentMessages {
   /** Clears the buffer, which then continues after {@code sequence}. */
   void startAfter(long sequence) {
     resized.accept(-bytes - (long) CachedPayloads.OVERHEAD_BYTES * size);
-    payloads = new byte[INITIAL_CAPACITY][];
-    begins = new long[INITIAL_CAPACITY];
-    times = new long[INITIAL_CAPACITY];
+    payloads = NO_PAYLOADS;
+    begins = NO_NUMBERS;
+    times = NO_NUMBERS;
     first = 0;
     size = 0;
     bytes = 0;
@@ -96,9 +97,10 @@ public final class RecentMessages {
   }
 
   private void grow() {
-    byte[][] larger = new byte[2 * size][];
-    long[] largerBegins = new long[2 * size];
-    long[] largerTimes = new long[2 * size];
+    int capacity = Math.max(1, 2 * size);
+    byte[][] larger = new byte[capacity][];
+    long[] largerBegins = new long[capacity];
+    long[] largerTimes = new long[capacity];
     for (int i = 0; i < size; i++) {
       larger[i] = payloads[index(i)];
       largerBegins[i] = begins[index(i)];
@@ -114,6 +116,9 @@ public final class RecentMessages {
   public void shrink() {
     for (int dropped = (size + 1) / 2; dropped > 0; dropped--) {
       dropOldest();
+    }
+    if (size == 0) {
+      clear();
     }
   }
 

@@ -32,7 +32,7 @@ public final class Subscribers {
   private final DurableSubscriptions durables;
   private final Runnable emptied;
   private final List<Local> all = new ArrayList<>();
-  private final Queue<NumberedMessage> deliveries = new ArrayDeque<>();
+  private final Queue<NumberedMessage> deliveries = new ArrayDeque<>(1);
   private boolean delivering;
 
   /** Creates an empty set; {@code emptied} runs when the last subscriber is removed. */
@@ -59,7 +59,9 @@ public final class Subscribers {
   public void add(
       Subscriber subscriber, SubscribeOptions options, Consumer<Result<Subscription>> done) {
     if (all.size() >= context.config().maxSubscribers()) {
-      String reason = "too many subscribers of " + source.topic() + " on this node";
+      String reason =
+          "this node has %d subscribers of %s, which is kringle.topics.max-subscribers"
+              .formatted(all.size(), source.topic());
       context.fail(done, Failure.Kind.OVERLOADED, reason);
       return;
     }
@@ -78,6 +80,14 @@ public final class Subscribers {
   /** Fails the waiting subscribers, and ends the confirmed ones. */
   public void endAll(Failure reason) {
     List.copyOf(all).forEach(local -> local.cutOff(reason));
+  }
+
+  /** Fails the subscribers that have never been connected to the root. */
+  public void failWaiting(Failure reason) {
+    all.stream()
+        .filter(local -> !local.isBeginning)
+        .toList()
+        .forEach(local -> local.cutOff(reason));
   }
 
   private void remove(Local local) {

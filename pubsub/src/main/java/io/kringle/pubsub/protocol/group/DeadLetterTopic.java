@@ -1,21 +1,22 @@
 package io.kringle.pubsub.protocol.group;
 
 import io.kringle.PublishResult;
-import io.kringle.Retention;
 import io.kringle.common.Async;
 import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.node.spi.Envelope;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.ConsumerMessage.LastFailure;
 import io.kringle.pubsub.messages.DeadLetterNote;
+import io.kringle.pubsub.messages.HoldNames;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -23,11 +24,20 @@ import java.util.function.Consumer;
  * Moves the messages that a consumer group failed to handle to the group's dead-letter topic. They
  * are published with their last failure to {@link GroupName#deadLetters} before the group's offset
  * passes them. If the dispatcher dies in between, its successor publishes under the same key. A
- * dead letter thus appears at least once, and exactly once while the key is remembered.
+ * dead letter thus appears at least once, and exactly once while the key is remembered. Dead
+ * letters count as the backlog of their topic, so its retention does not remove them.
  */
 record DeadLetterTopic(
     TopicsContext context, TopicOperations topics, GroupName name, Consumer<GroupName> onAdded) {
-  private static final Retention RETENTION = new Retention(10_000, 64L << 20, Duration.ofDays(30));
+  private static final Ledgers.Hold KEEP_ALL =
+      new Ledgers.Hold(HoldNames.DEAD_LETTERS, 1, Optional.of(0L), 0);
+
+  private static final Async<PublishResult> NOT_KEPT =
+      done ->
+          done.accept(
+              Result.failed(
+                  Failure.Kind.OVERLOADED,
+                  "the dead-letter topic has the maximum number of consumers"));
 
   /** Reads a message or manifest from the source topic; empty if it is no longer retained. */
   Async<Optional<Ledgers.Item>> read(long sequence) {
@@ -54,14 +64,17 @@ record DeadLetterTopic(
     Optional<String> once = Optional.of(position + " " + Id.hash(payload.array()));
     Async<PublishResult> publish =
         done -> topics.publish(name.deadLetters(), once, Envelope.annotate(payload, note), done);
-    return publish.map(
-        published -> {
-          context.counters().deadLetters++;
-          onAdded.accept(name);
-          if (published.sequence() == 1) {
-            topics.setRetention(name.deadLetters(), RETENTION, kept -> {});
-          }
-          return true;
-        });
+    Async<Ledgers.HoldResult> keep =
+        done ->
+            context
+                .ledgers()
+                .hold(LedgerName.of(name.deadLetters()), KEEP_ALL, context.ledgerTimeout(), done);
+    return keep.then(hold -> hold.outcome() == Ledgers.HoldResult.Outcome.FULL ? NOT_KEPT : publish)
+        .map(
+            published -> {
+              context.counters().deadLetters++;
+              onAdded.accept(name);
+              return true;
+            });
   }
 }

@@ -11,16 +11,21 @@ import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.messages.ConsumerMessage;
 import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.messages.ConsumerMessage.FailedMessage;
 import io.kringle.pubsub.messages.ConsumerMessage.LastFailure;
+import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.GroupMessage.Deliver;
 import io.kringle.pubsub.messages.GroupMessage.DeliverAck;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
+import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
+import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.group.GroupMembers.Member;
 import io.kringle.pubsub.protocol.group.PendingMessages.Pending;
+import io.kringle.pubsub.protocol.support.BacklogHold;
 import io.kringle.pubsub.protocol.support.RelaySubscriber;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
@@ -28,6 +33,7 @@ import io.kringle.replication.Ledgers;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +51,8 @@ import org.slf4j.Logger;
  *
  * <ul>
  *   <li>A message that has failed too often is dead-lettered before it counts as acknowledged.
+ *   <li>The group opens only once the topic holds its messages.
+ *   <li>A message fails only if a handler has begun it; time in a buffer does not count.
  *   <li>One member holds a message at a time. The message is redelivered only after that member has
  *       rejected it, left, died, fallen silent or timed out.
  *   <li>A message is neither claimed nor acknowledged before it is published.
@@ -77,6 +85,8 @@ public final class GroupDispatcher implements RelaySubscriber {
   private final GroupMembers members;
   private final PendingMessages pending;
   private final DeadLetterTopic deadLetters;
+  private final BacklogHold hold;
+  private final GapNotices gaps;
 
   private @Nullable Subscription subscription;
 
@@ -95,6 +105,7 @@ public final class GroupDispatcher implements RelaySubscriber {
   GroupDispatcher(
       TopicsContext context,
       ServiceContext service,
+      BacklogHold hold,
       TopicOperations topics,
       DeadLetterTopic deadLetters,
       int window,
@@ -106,10 +117,12 @@ public final class GroupDispatcher implements RelaySubscriber {
     this.context = context;
     this.topics = topics;
     this.name = name;
-    this.progress = new GroupProgress(service);
+    this.progress = new GroupProgress(service, hold);
     this.members = new GroupMembers(context);
     this.pending = new PendingMessages(progress, members, context.payloads());
     this.deadLetters = deadLetters;
+    this.hold = hold;
+    this.gaps = new GapNotices(context, name, members);
     this.dispatchFrom = context.world().now();
   }
 
@@ -123,9 +136,8 @@ public final class GroupDispatcher implements RelaySubscriber {
       after = progress.low();
     }
     service.after(TopicsConfig.BEAT, this::tick);
-    Start start = after == MemberReport.FROM_NOW ? new Start.Now() : new Start.After(after);
     SubscribeOptions options =
-        SubscribeOptions.DEFAULT.from(start).buffer(window, PendingMessages.MAX_BYTES);
+        SubscribeOptions.DEFAULT.from(start(after)).buffer(window, PendingMessages.MAX_BYTES);
     // A new group takes space from the token of its first member.
     String token = service.tokens().caller();
     topics.subscribe(
@@ -133,6 +145,13 @@ public final class GroupDispatcher implements RelaySubscriber {
         this,
         options,
         result -> service.tokens().runAs(token, () -> subscribed(result, committed.isEmpty())));
+  }
+
+  private static Start start(long after) {
+    if (after == MemberReport.FROM_NOW) {
+      return new Start.Now();
+    }
+    return after == MemberReport.FROM_OLDEST ? new Start.Oldest() : new Start.After(after);
   }
 
   private void subscribed(Result<Subscription> result, boolean isNew) {
@@ -148,7 +167,15 @@ public final class GroupDispatcher implements RelaySubscriber {
       }
       progress.aside().headMap(progress.low() + 1).values().forEach(pending::restore);
 
-      progress.write(this::opened);
+      progress.write(this::stored);
+    }
+  }
+
+  private void stored(Optional<Failure> refusal) {
+    if (refusal.isEmpty() && !hasEnded) {
+      hold.place(new IndexEntry(Kind.GROUP, name.topic(), name.group()), this::opened);
+    } else {
+      opened(refusal);
     }
   }
 
@@ -199,17 +226,14 @@ public final class GroupDispatcher implements RelaySubscriber {
 
   @Override
   public void missed(MissedMessages missed) {
-    warnOfGap(missed.from(), missed.count());
-    progress.skip(missed.from(), missed.from() + missed.count() - 1);
-  }
-
-  private void warnOfGap(long from, long count) {
-    LOG.warn(
-        "{} skips {} messages from number {} on, because the topic no longer retains them; add"
-            + " members, or raise the limits with 'kringle topic retain'",
-        name,
-        count,
-        from);
+    gaps.add(
+        missed.from(),
+        missed.count(),
+        () -> {
+          progress.skip(missed.from(), missed.from() + missed.count() - 1);
+          progress.write(written -> dispatch());
+        });
+    dispatch();
   }
 
   @Override
@@ -233,28 +257,51 @@ public final class GroupDispatcher implements RelaySubscriber {
     }
   }
 
+  /** Frees the capacity of a member before its next report commits the acknowledgements. */
+  void handled(Peer from, GroupMessage.Handled handled) {
+    members
+        .find(from.id(), handled.member())
+        .filter(member -> handled.epoch() == epochs.current())
+        .ifPresent(
+            member ->
+                service.guard(
+                    () -> {
+                      handled.sequences().stream()
+                          .filter(member.inFlight::containsKey)
+                          .forEach(sequence -> acknowledged(member, sequence));
+                      dispatch();
+                    }));
+  }
+
+  private void acknowledged(Member member, long sequence) {
+    member.inFlight.remove(sequence);
+    if (progress.done(sequence)) {
+      pending.remove(sequence);
+    }
+  }
+
   private void apply(MemberReport report, Member member) {
-    for (long sequence : stillValid(report.done(), report)) {
-      member.inFlight.remove(sequence);
-      if (progress.done(sequence)) {
-        pending.remove(sequence);
-      }
-    }
+    stillValid(report.done(), report).forEach(sequence -> acknowledged(member, sequence));
     for (long sequence : stillValid(report.returned(), report)) {
-      if (report.leaving()) {
-        pending.revoke(sequence, member);
-      } else {
-        failed(member, sequence, report.reasonOf(sequence));
-      }
+      failed(member, sequence, report.reasonOf(sequence));
     }
+    stillValid(report.declined(), report).forEach(sequence -> pending.revoke(sequence, member));
     stillValid(report.inFlight(), report)
         .forEach(sequence -> pending.claim(sequence, member, context.world().now()));
     stillValid(report.delayed(), report)
         .forEach(sequence -> member.inFlight.replace(sequence, context.world().now()));
+    member.begun.clear();
+    member.begun.addAll(report.inFlight());
+    member.begun.retainAll(member.inFlight.keySet());
+    report.delayed().forEach(member.begun::remove);
     if (report.leaving()) {
       members.remove(member);
       List.copyOf(member.inFlight.keySet()).forEach(sequence -> pending.revoke(sequence, member));
     }
+    // Only a report tells whether a message has reached the handler.
+    member
+        .overdue(context.world().now())
+        .forEach(sequence -> failed(member, sequence, "it was not acknowledged in time"));
   }
 
   /**
@@ -269,7 +316,7 @@ public final class GroupDispatcher implements RelaySubscriber {
 
   private void confirm(Optional<Failure> refusal, OpenRequest<ReportAck> open) {
     if (refusal.isEmpty()) {
-      open.respondNow(new ReportAck());
+      open.respondNow(new ReportAck(ConsumerMessage.NOBODY));
       dispatch();
     } else {
       open.complete(Result.failed(refusal.get()));
@@ -297,11 +344,17 @@ public final class GroupDispatcher implements RelaySubscriber {
     service.after(delay, this::dispatch);
   }
 
-  /** Removes a lost member. Its messages count as failed, because one may have been the cause. */
+  /**
+   * Removes a lost member. The messages that it had begun count as failed, because one may have
+   * been the cause. If it has reported none, the first is the suspect.
+   */
   private void remove(Member member) {
     members.remove(member);
-    List.copyOf(member.inFlight.keySet())
+    List<Long> held = List.copyOf(member.inFlight.keySet());
+    List<Long> begun = held.stream().filter(member.begun::contains).toList();
+    (begun.isEmpty() ? held.stream().limit(1) : begun.stream())
         .forEach(sequence -> failed(member, sequence, "its member was lost"));
+    held.forEach(sequence -> pending.revoke(sequence, member));
   }
 
   /** Delivers messages in the order of the topic, while members have capacity. */
@@ -310,7 +363,10 @@ public final class GroupDispatcher implements RelaySubscriber {
     if (!isOpen || hasEnded || now - dispatchFrom < 0) {
       return;
     }
-    for (Pending message : pending.all()) {
+    gaps.send();
+    for (Pending message = pending.after(0);
+        message != null;
+        message = pending.after(message.sequence)) {
       if (!progress.isInWindow(message.sequence)) {
         return;
       }
@@ -349,7 +405,16 @@ public final class GroupDispatcher implements RelaySubscriber {
                       "its last member had a higher maximum of attempts, and gave no reason"));
       deadLetters
           .add(numbered, epochs, message.failures, last)
-          .start(whenCurrent(message, published -> deadLettered(message, last)));
+          .start(
+              whenCurrent(
+                  message,
+                  isRetained -> {
+                    if (isRetained) {
+                      deadLettered(message, last);
+                    } else {
+                      dropped(message);
+                    }
+                  }));
       return;
     }
     message.holder = member;
@@ -385,9 +450,15 @@ public final class GroupDispatcher implements RelaySubscriber {
       pending.setPayload(message, item.get().payload(), item.get().time());
       dispatch();
     } else {
-      warnOfGap(message.sequence, 1);
-      skip(message);
+      dropped(message);
     }
+  }
+
+  private void dropped(Pending message) {
+    message.isBusy = true;
+    context.counters().skipped++;
+    gaps.add(message.sequence, 1, () -> skip(message));
+    dispatch();
   }
 
   private void deadLettered(Pending message, LastFailure last) {
@@ -444,8 +515,6 @@ public final class GroupDispatcher implements RelaySubscriber {
   private void tick() {
     if (!hasEnded && isOpen) {
       members.silent(LEASE).forEach(this::remove);
-      members.overdue(
-          (member, sequence) -> failed(member, sequence, "it was not acknowledged in time"));
       if (members.isEmpty()) {
         progress.writeLast();
         end();
@@ -469,6 +538,7 @@ public final class GroupDispatcher implements RelaySubscriber {
       ending.cancel(() -> {});
     }
     pending.clear();
+    gaps.clear();
     progress.close(ENDED);
     service.wake(this);
     onEnd.accept(this);

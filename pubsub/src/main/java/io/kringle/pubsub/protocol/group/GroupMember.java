@@ -1,6 +1,7 @@
 package io.kringle.pubsub.protocol.group;
 
 import io.kringle.GroupOptions;
+import io.kringle.MissedMessages;
 import io.kringle.SubscribeOptions;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
@@ -14,6 +15,7 @@ import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.TopicOperations.Member;
 import io.kringle.pubsub.TopicOperations.Membership;
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.messages.ConsumerMessage;
 import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.GroupMessage.FailureReason;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
@@ -22,6 +24,7 @@ import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.support.ConfirmationDeadline;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
+import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,6 +35,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +74,22 @@ final class GroupMember implements Membership {
   private final Set<Long> done = new LinkedHashSet<>();
   private final Set<Long> returned = new LinkedHashSet<>();
 
-  /** Why those of them have failed that had their last attempt. */
+  /** The messages that are given back without a failed attempt. */
+  private final Set<Long> declined = new LinkedHashSet<>();
+
+  /** The messages that waited for the handler at the last report. */
+  private List<Long> waited = List.of();
+
+  /** The latest gap that the handler knows of, and the one that it is being told of. */
+  private @Nullable MissedMessages toldGap;
+
+  private @Nullable MissedMessages pendingGap;
+  private Runnable onTold = () -> {};
+
+  /** The deletion of the group that this member has seen before its confirmation. */
+  private long replaces = ConsumerMessage.NOBODY;
+
+  /** Why those of the returned messages have failed that had their last attempt. */
   private final Map<Long, FailureReason> reasons = new LinkedHashMap<>();
 
   /** The rejections in the report in flight, except for messages redelivered here since. */
@@ -80,6 +99,11 @@ final class GroupMember implements Membership {
 
   /** The topic's epochs. All numbers above refer to the latest. */
   private LedgerEpochs epochs = LedgerEpochs.NONE;
+
+  /** The sender of the latest message, and the acknowledgements of this step for it. */
+  private @Nullable Peer dispatcher;
+
+  private final List<Long> untold = new ArrayList<>();
 
   private long reports;
   private @Nullable Consumer<Result<Membership>> confirmed;
@@ -142,10 +166,11 @@ final class GroupMember implements Membership {
    * last report returns it. A delivery also confirms the membership, because the response to a
    * report may be late or lost.
    */
-  boolean onDeliver(GroupMessage.Deliver request) {
+  boolean onDeliver(Peer from, GroupMessage.Deliver request) {
     if (request.epochs().current() < epochs.current()) {
       return false;
     }
+    dispatcher = from;
     enter(request.epochs());
     NumberedMessage message = request.message();
     long sequence = message.sequence();
@@ -155,6 +180,7 @@ final class GroupMember implements Membership {
     } else if (!isLeaving) {
       confirm();
       returned.remove(sequence);
+      declined.remove(sequence);
       reasons.remove(sequence);
       reportedFailures.remove(sequence);
       inFlight.putNewest(sequence, new Delivery(request.delivery(), context.world().now()));
@@ -163,14 +189,39 @@ final class GroupMember implements Membership {
     return true;
   }
 
+  /** Tells the handler of a gap once, and then runs {@code told}; false if it cannot now. */
+  boolean onGap(MissedMessages gap, Runnable told) {
+    if (gap.equals(toldGap)) {
+      told.run();
+      return true;
+    }
+    if (isLeaving || (pendingGap != null && !gap.equals(pendingGap))) {
+      return false;
+    }
+    onTold = told;
+    if (pendingGap == null) {
+      pendingGap = gap;
+      confirm();
+      context.later(() -> handler.missed(gap, this::told));
+    }
+    return true;
+  }
+
+  private void told() {
+    toldGap = pendingGap;
+    pendingGap = null;
+    onTold.run();
+  }
+
   /** Forgets the messages whose numbers the topic has used again. */
   private void enter(LedgerEpochs latest) {
     if (latest.current() > epochs.current()) {
       long kept = latest.lastKeptOf(epochs.current());
       for (Set<Long> numbers :
-          List.of(inFlight.keySet(), done, returned, reasons.keySet(), recent)) {
+          List.of(inFlight.keySet(), done, returned, declined, reasons.keySet(), recent)) {
         numbers.removeIf(sequence -> sequence > kept);
       }
+      untold.clear();
       epochs = latest;
     }
   }
@@ -204,13 +255,27 @@ final class GroupMember implements Membership {
         .start(result -> handle(message, epoch, result));
   }
 
-  /** Drops a message that is no longer retained, and rejects one that cannot be read now. */
+  /**
+   * Reports a message that is no longer retained as missed, and rejects one that cannot be read
+   * now.
+   */
   private void handle(NumberedMessage message, int epoch, Result<Optional<Bytes>> read) {
     Optional<Bytes> whole = read.fold(found -> found, failure -> Optional.empty());
     if (whole.isPresent()) {
       invokeHandler(message, epoch, whole.get());
-    } else if (isValid(message.sequence(), epoch)) {
-      settle(message.sequence(), read.isOk(), read.fold(found -> "", Failure::message));
+    } else if (read instanceof Result.Failed<?> failed) {
+      settleIfValid(message.sequence(), epoch, false, failed.failure().message());
+    } else if (!hasEnded) {
+      context.counters().skipped++;
+      handler.missed(
+          new MissedMessages(name.topic(), message.sequence(), 1),
+          () -> settleIfValid(message.sequence(), epoch, true, ""));
+    }
+  }
+
+  private void settleIfValid(long sequence, int epoch, boolean isHandled, String reason) {
+    if (isValid(sequence, epoch)) {
+      settle(sequence, isHandled, reason);
     }
   }
 
@@ -249,8 +314,29 @@ final class GroupMember implements Membership {
       if (!isHandled && delivery.number() >= options.maxAttempts()) {
         reasons.put(sequence, new FailureReason(sequence, reason));
       }
+      if (isHandled && isReporting) {
+        tellSoon(sequence);
+      }
       reportSoon();
     }
+  }
+
+  private void tellSoon(long sequence) {
+    if (untold.isEmpty()) {
+      context.later(this::tellHandled);
+    }
+    untold.add(sequence);
+  }
+
+  private void tellHandled() {
+    if (dispatcher != null && !untold.isEmpty()) {
+      context
+          .world()
+          .send(
+              dispatcher,
+              new GroupMessage.Handled(name, number, epochs.current(), List.copyOf(untold)));
+    }
+    untold.clear();
   }
 
   /** Batches the acknowledgements of one step. */
@@ -271,6 +357,12 @@ final class GroupMember implements Membership {
     reportedFailures.clear();
     reportedFailures.addAll(returned);
     reasons.keySet().stream().skip(MemberReport.MAX_REASONS).forEach(reportedFailures::remove);
+    boolean isStuck = handler.isStuck();
+    if (isStuck) {
+      handler.withdraw().stream()
+          .filter(sequence -> inFlight.remove(sequence) != null)
+          .forEach(declined::add);
+    }
     MemberReport report =
         new MemberReport(
             name,
@@ -279,7 +371,8 @@ final class GroupMember implements Membership {
             number,
             ++reports,
             startAfter(),
-            options.concurrency(),
+            replaces,
+            isStuck ? 0 : Math.max(options.concurrency(), options.parallelism()),
             options.ackTimeout().toMillis(),
             isLeaving,
             epochs.current(),
@@ -287,6 +380,7 @@ final class GroupMember implements Membership {
             restartDelayed(),
             List.copyOf(done),
             List.copyOf(reportedFailures),
+            List.copyOf(declined),
             reasons.values().stream().limit(MemberReport.MAX_REASONS).toList(),
             options.maxAttempts(),
             options.retryDelay().toMillis());
@@ -295,8 +389,15 @@ final class GroupMember implements Membership {
         .call(report.collection(), report, TIMEOUT, answer -> answered(report, answer));
   }
 
+  /** A message that waited at the last report may have begun only just now. */
   private List<Long> restartDelayed() {
-    List<Long> delayed = handler.delayed().stream().filter(inFlight.keySet()::contains).toList();
+    List<Long> waiting = handler.waiting();
+    List<Long> delayed =
+        Stream.concat(waited.stream(), waiting.stream())
+            .distinct()
+            .filter(inFlight.keySet()::contains)
+            .toList();
+    waited = waiting;
     for (long sequence : delayed) {
       int attempt = Objects.requireNonNull(inFlight.get(sequence)).number();
       inFlight.putNewest(sequence, new Delivery(attempt, context.world().now()));
@@ -311,7 +412,9 @@ final class GroupMember implements Membership {
     } else if (start instanceof SubscribeOptions.Start.Resume resume) {
       return resume.sequence();
     }
-    return start instanceof SubscribeOptions.Start.Oldest ? 0 : MemberReport.FROM_NOW;
+    return start instanceof SubscribeOptions.Start.Oldest
+        ? MemberReport.FROM_OLDEST
+        : MemberReport.FROM_NOW;
   }
 
   private void answered(MemberReport report, Result<ReportAck> answer) {
@@ -320,7 +423,11 @@ final class GroupMember implements Membership {
       return;
     }
     Duration pause = RETRY_DELAY;
-    if (answer.isOk()) {
+    if (answer instanceof Result.Ok<ReportAck> ok
+        && ok.value().deletion() != ConsumerMessage.NOBODY) {
+      deleted(ok.value().deletion());
+      pause = Duration.ZERO;
+    } else if (answer.isOk()) {
       recorded(report);
       pause = isNews ? Duration.ZERO : TopicsConfig.BEAT;
     } else if (answer instanceof Result.Failed<ReportAck> failed
@@ -332,7 +439,17 @@ final class GroupMember implements Membership {
     }
   }
 
+  /** A new member creates the group again. An earlier one has lost its backlog, and must know. */
+  private void deleted(long deletion) {
+    replaces = deletion;
+    if (confirmed == null) {
+      end();
+      handler.ended(Failure.of(Failure.Kind.REFUSED, name + " was deleted"));
+    }
+  }
+
   private void recorded(MemberReport report) {
+    report.declined().forEach(declined::remove);
     returned.removeAll(reportedFailures);
     reasons.keySet().removeAll(reportedFailures);
     for (long sequence : report.done()) {
@@ -356,7 +473,7 @@ final class GroupMember implements Membership {
     onLeft.add(ended);
     if (!isLeaving) {
       isLeaving = true;
-      returned.addAll(inFlight.keySet());
+      declined.addAll(inFlight.keySet());
       inFlight.clear();
       reportSoon();
       context.after(TopicsConfig.SUBSCRIBE_TIMEOUT, this::end);

@@ -6,6 +6,7 @@ import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks a consumer group's members and their unacknowledged messages, for dispatching. */
@@ -67,6 +67,10 @@ final class GroupMembers {
     return Optional.of(member);
   }
 
+  Optional<Member> find(Id node, long number) {
+    return Optional.ofNullable(members.get(new Key(node, number)));
+  }
+
   void remove(Member member) {
     members.remove(member.key, member);
   }
@@ -106,17 +110,6 @@ final class GroupMembers {
         .toList();
   }
 
-  void overdue(BiConsumer<Member, Long> action) {
-    long now = context.world().now();
-    for (Member member : List.copyOf(members.values())) {
-      for (Map.Entry<Long, Long> each : List.copyOf(member.inFlight.entrySet())) {
-        if (now - each.getValue() > member.ackTimeoutNanos) {
-          action.accept(member, each.getKey());
-        }
-      }
-    }
-  }
-
   static final class Member {
     private final Key key;
 
@@ -125,6 +118,9 @@ final class GroupMembers {
 
     /** The messages whose deliveries the member has not answered yet. */
     final Set<Long> unconfirmed = new TreeSet<>();
+
+    /** The messages that its handler had begun at its last report. */
+    final Set<Long> begun = new HashSet<>();
 
     private @Nullable Peer node;
     private int concurrency;
@@ -145,6 +141,14 @@ final class GroupMembers {
 
     long number() {
       return key.number();
+    }
+
+    /** Returns the messages that have exceeded the acknowledgement timeout. */
+    List<Long> overdue(long now) {
+      return inFlight.entrySet().stream()
+          .filter(each -> now - each.getValue() > ackTimeoutNanos)
+          .map(Map.Entry::getKey)
+          .toList();
     }
 
     /** Returns the mean retry delay after this many failures, in milliseconds. */

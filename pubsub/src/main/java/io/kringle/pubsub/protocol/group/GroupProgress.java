@@ -4,6 +4,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.messages.ConsumerMessage.FailedMessage;
+import io.kringle.pubsub.protocol.support.BacklogHold;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.ServiceContext;
@@ -29,6 +30,7 @@ final class GroupProgress {
   private static final Duration MIN_WRITE_INTERVAL = Duration.ofMillis(20);
 
   private final ServiceContext context;
+  private final BacklogHold hold;
   private final TreeSet<Long> done = new TreeSet<>();
 
   /** The failed, unacknowledged messages. The offset skips these messages. */
@@ -47,7 +49,8 @@ final class GroupProgress {
   private boolean isDirty = true;
   private boolean isWriting;
 
-  GroupProgress(ServiceContext context) {
+  GroupProgress(ServiceContext context, BacklogHold hold) {
+    this.hold = hold;
     this.context = context;
   }
 
@@ -188,6 +191,7 @@ final class GroupProgress {
     }
     Optional<Failure> refusal = context.items().change(batch);
     isNew &= refusal.isPresent();
+    hold.advance();
     return refusal;
   }
 

@@ -8,6 +8,7 @@ import io.kringle.pubsub.messages.ConsumerMessage.LastFailure;
 import io.kringle.pubsub.protocol.group.GroupMembers.Member;
 import io.kringle.pubsub.protocol.support.CachedPayloads;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -74,8 +75,9 @@ final class PendingMessages {
     this.members = members;
   }
 
-  List<Pending> all() {
-    return List.copyOf(messages.values());
+  @Nullable Pending after(long sequence) {
+    Map.Entry<Long, Pending> next = messages.higherEntry(sequence);
+    return next == null ? null : next.getValue();
   }
 
   boolean contains(Pending message) {

@@ -1,6 +1,7 @@
 package io.kringle.pubsub.protocol.group;
 
 import io.kringle.GroupOptions;
+import io.kringle.MissedMessages;
 import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
 import io.kringle.common.HeapShares;
@@ -11,17 +12,19 @@ import io.kringle.pubsub.TopicOperations.Member;
 import io.kringle.pubsub.TopicOperations.Membership;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
+import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.GroupMessage.Deliver;
 import io.kringle.pubsub.messages.GroupMessage.DeliverAck;
+import io.kringle.pubsub.messages.GroupMessage.GapNotice;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
+import io.kringle.pubsub.protocol.support.BacklogHold;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.service.ServiceContext;
+import io.kringle.ring.Peer;
 import io.kringle.routing.Responder;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -42,7 +45,7 @@ public final class SharedGroups {
   private final TopicsContext context;
   private final TopicOperations topics;
   private final Consumer<GroupName> onDeadLetter;
-  private final Set<GroupDispatcher> dispatchers = new LinkedHashSet<>();
+  private final Map<GroupName, GroupDispatcher> dispatchers = new LinkedHashMap<>();
   private final Map<Long, GroupMember> members = new LinkedHashMap<>();
 
   /** The dispatchers and their reserved bytes. */
@@ -60,7 +63,12 @@ public final class SharedGroups {
 
     context
         .routing()
-        .onDeliver(Deliver.class, (delivery, request, responder) -> onDeliver(request, responder));
+        .onDeliver(
+            Deliver.class,
+            (delivery, request, responder) -> onDeliver(delivery.origin(), request, responder));
+    context
+        .routing()
+        .onDeliver(GapNotice.class, (delivery, notice, responder) -> onGap(notice, responder));
   }
 
   public void join(
@@ -78,17 +86,35 @@ public final class SharedGroups {
     member.begin();
   }
 
-  private void onDeliver(Deliver request, Responder responder) {
+  public void handled(Peer from, GroupMessage.Handled handled) {
+    Optional.ofNullable(dispatchers.get(handled.name()))
+        .ifPresent(dispatcher -> dispatcher.handled(from, handled));
+  }
+
+  private void onDeliver(Peer dispatcher, Deliver request, Responder responder) {
     GroupMember member = members.get(request.member());
-    if (member != null && member.name().equals(request.name()) && member.onDeliver(request)) {
+    if (member != null
+        && member.name().equals(request.name())
+        && member.onDeliver(dispatcher, request)) {
       responder.reply(new DeliverAck(request.message().sequence()));
     } else {
       responder.fail(Failure.Kind.REFUSED, "the consumer group member is not on this node");
     }
   }
 
+  private void onGap(GapNotice notice, Responder responder) {
+    GroupMember member = members.get(notice.member());
+    MissedMessages gap = new MissedMessages(notice.name().topic(), notice.from(), notice.count());
+    if (member == null
+        || !member.name().equals(notice.name())
+        || !member.onGap(gap, () -> responder.reply(new DeliverAck(notice.from())))) {
+      responder.fail(Failure.Kind.REFUSED, "the consumer group member cannot take the notice");
+    }
+  }
+
   /** Returns a dispatcher that has not begun; empty if the node or the token has too many. */
-  public Optional<GroupDispatcher> newDispatcher(ServiceContext service, MemberReport first) {
+  public Optional<GroupDispatcher> newDispatcher(
+      ServiceContext service, BacklogHold hold, MemberReport first) {
     String token = context.tokenOf(first.node());
     if (!shares.admits(token) || freeBytes() < bytesOf(MIN_WINDOW)) {
       return Optional.empty();
@@ -96,19 +122,20 @@ public final class SharedGroups {
     int window = nextWindow();
     Consumer<GroupDispatcher> release =
         ended -> {
-          dispatchers.remove(ended);
+          dispatchers.remove(first.name(), ended);
           shares.add(token, -1, -bytesOf(window));
         };
     GroupDispatcher dispatcher =
         new GroupDispatcher(
             context,
             service,
+            hold,
             topics,
             new DeadLetterTopic(context, topics, first.name(), onDeadLetter),
             window,
             release);
     shares.add(token, 1, bytesOf(window));
-    dispatchers.add(dispatcher);
+    dispatchers.put(first.name(), dispatcher);
     return Optional.of(dispatcher);
   }
 
@@ -131,11 +158,11 @@ public final class SharedGroups {
   }
 
   public void shrinkCaches() {
-    dispatchers.forEach(GroupDispatcher::shrinkCache);
+    dispatchers.values().forEach(GroupDispatcher::shrinkCache);
   }
 
   public void checkInvariants() {
-    dispatchers.forEach(GroupDispatcher::checkInvariants);
+    dispatchers.values().forEach(GroupDispatcher::checkInvariants);
     members.values().forEach(GroupMember::checkInvariants);
   }
 }

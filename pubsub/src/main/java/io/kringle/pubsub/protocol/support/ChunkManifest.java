@@ -1,36 +1,30 @@
 package io.kringle.pubsub.protocol.support;
 
 import io.kringle.common.Bytes;
-import io.kringle.common.Ranges;
 import io.kringle.node.spi.Envelope;
 import io.kringle.pubsub.TopicOperations;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A placeholder in a topic's log that lists the chunks of a large message. It is appended after all
- * chunks are stored.
+ * A placeholder in a topic's log that refers to the chunks of a large message. It is appended after
+ * all chunks are stored.
  *
  * @param size the size of the message in bytes
- * @param checksum the CRC-32C of the message, since a restore or a recovery may reuse the numbers
- *     of its chunks
- * @param chunks the sequence numbers of its chunks in the chunk ledger, in order
+ * @param checksum the CRC-32C of the message, since a client chooses the number of its upload
+ * @param upload identifies the chunks within the topic
  */
-public record ChunkManifest(int size, int checksum, List<Long> chunks) {
+public record ChunkManifest(int size, int checksum, long upload) {
   /** The size of every chunk except the last. */
   public static final int CHUNK_BYTES = 512 << 10;
 
   /** The prefix of every manifest. A message that starts with it is always chunked. */
   private static final byte[] MAGIC = "\0kringle:pieces\0".getBytes(StandardCharsets.US_ASCII);
 
-  public ChunkManifest {
-    chunks = List.copyOf(chunks);
-  }
+  private static final int BYTES = MAGIC.length + 2 * Integer.BYTES + Long.BYTES;
 
   public static boolean hasMagic(Bytes payload) {
     return payload.size() >= MAGIC.length
@@ -58,11 +52,13 @@ public record ChunkManifest(int size, int checksum, List<Long> chunks) {
   }
 
   public Bytes encode() {
-    ByteBuffer buffer =
-        ByteBuffer.allocate(MAGIC.length + 2 * Integer.BYTES + Long.BYTES * chunks.size());
-    buffer.put(MAGIC).putInt(size).putInt(checksum);
-    chunks.forEach(buffer::putLong);
-    return Bytes.of(buffer.array());
+    return Bytes.of(
+        ByteBuffer.allocate(BYTES)
+            .put(MAGIC)
+            .putInt(size)
+            .putInt(checksum)
+            .putLong(upload)
+            .array());
   }
 
   public static ChunkManifest decode(Bytes payload) {
@@ -71,25 +67,15 @@ public record ChunkManifest(int size, int checksum, List<Long> chunks) {
 
   /** Returns empty unless the payload is a valid manifest; any other item is a plain message. */
   private static Optional<ChunkManifest> of(Bytes payload) {
-    int chunkBytes = payload.size() - MAGIC.length - 2 * Integer.BYTES;
-    if (!hasMagic(payload) || chunkBytes < 0) {
+    if (payload.size() != BYTES || !hasMagic(payload)) {
       return Optional.empty();
     }
     ByteBuffer buffer = ByteBuffer.wrap(payload.array());
     buffer.position(MAGIC.length);
     int size = buffer.getInt();
-    int checksum = buffer.getInt();
-    if (size < 0
-        || size > TopicOperations.MAX_MESSAGE_BYTES + Envelope.MAX_OVERHEAD
-        || chunkBytes != count(size) * Long.BYTES) {
-      return Optional.empty();
-    }
-    List<Long> chunks = new ArrayList<>();
-    while (buffer.hasRemaining()) {
-      chunks.add(buffer.getLong());
-    }
-    boolean areNumbers = chunks.stream().allMatch(each -> each > 0 && each <= Ranges.MAX_NUMBER);
-    return areNumbers ? Optional.of(new ChunkManifest(size, checksum, chunks)) : Optional.empty();
+    return size < 0 || size > TopicOperations.MAX_MESSAGE_BYTES + Envelope.MAX_OVERHEAD
+        ? Optional.empty()
+        : Optional.of(new ChunkManifest(size, buffer.getInt(), buffer.getLong()));
   }
 
   int chunkBytes(int number) {

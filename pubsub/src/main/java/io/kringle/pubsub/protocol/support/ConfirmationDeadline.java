@@ -6,8 +6,9 @@ import io.kringle.ring.World;
 import java.time.Duration;
 
 /**
- * Decides when a new consumer stops retrying a rejected request. It does so just before {@link
- * TopicsConfig#SUBSCRIBE_TIMEOUT}, so that its caller learns the cause instead of a timeout.
+ * Decides when a new consumer stops retrying a rejected request. It does so at once at a limit, and
+ * otherwise just before {@link TopicsConfig#SUBSCRIBE_TIMEOUT}, so that its caller learns the cause
+ * instead of a timeout.
  */
 public final class ConfirmationDeadline {
   /** Longer than a retry delay, so that a series of rejections has one within it. */
@@ -28,6 +29,7 @@ public final class ConfirmationDeadline {
   public boolean endsWith(Failure failure) {
     Failure.Kind kind = failure.kind();
     isInDoubt |= kind != Failure.Kind.UNAVAILABLE && kind != Failure.Kind.OVERLOADED;
-    return kind == Failure.Kind.PERMISSION_DENIED || (!isInDoubt && world.now() - lastRetryAt >= 0);
+    return kind == Failure.Kind.PERMISSION_DENIED
+        || (!isInDoubt && (kind == Failure.Kind.OVERLOADED || world.now() - lastRetryAt >= 0));
   }
 }

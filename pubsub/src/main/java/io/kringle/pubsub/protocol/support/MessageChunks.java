@@ -9,6 +9,7 @@ import io.kringle.common.Window;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
+import io.kringle.replication.Ledgers.NewItem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,23 +18,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /**
  * Splits and reassembles messages too large for one entry of a ledger (a replicated log). The
- * chunks go to a separate ledger, and then a {@link ChunkManifest} goes to the topic's ledger, so
- * the message has one sequence number. If the publisher dies before writing the manifest,
- * subscribers never see the message. If a chunk is no longer retained, the message is reported as
- * missed.
- *
- * <p>The chunk ledger has the same byte and age limits as the topic.
+ * chunks are uploaded to the topic's ledger, and then a {@link ChunkManifest} adopts them, so the
+ * message has one sequence number. If the publisher dies before writing the manifest, subscribers
+ * never see the message. The chunks are retained as long as the manifest.
  *
  * <p>Invariant: at most {@value #MAX_CONCURRENT_WRITES} messages are being split and {@value
  * #MAX_CONCURRENT_READS} reassembled, each of at most {@link TopicOperations#MAX_MESSAGE_BYTES}.
  */
 public final class MessageChunks {
-
-  /** The item limit of a chunk ledger. The byte limit normally applies first. */
-  public static final int MAX_RETAINED_CHUNKS = 1_000_000;
 
   private static final int MAX_CONCURRENT_WRITES = 8;
   private static final int MAX_CONCURRENT_READS = 2;
@@ -42,28 +38,25 @@ public final class MessageChunks {
   private final Duration timeout;
   private final Window reads = new Window(MAX_CONCURRENT_READS);
   private final Map<ReadKey, List<Consumer<Result<Optional<Bytes>>>>> readers = new HashMap<>();
+  private final RandomGenerator random;
   private int publishing;
 
   private record ReadKey(LedgerName ledger, ChunkManifest manifest) {}
 
-  public MessageChunks(Ledgers ledgers, Duration timeout) {
+  public MessageChunks(Ledgers ledgers, RandomGenerator random, Duration timeout) {
     this.ledgers = ledgers;
+    this.random = random;
     this.timeout = timeout;
-  }
-
-  public static LedgerName ledger(String topic) {
-    return LedgerName.of("", topic);
   }
 
   /**
    * Appends a message in chunks.
    *
-   * @param once the optional deduplication key
+   * @param item has the whole message as its payload
    * @param done called when the manifest is appended; {@code UNAVAILABLE} if it was not and will
    *     not be, {@code OUTCOME_UNKNOWN} if it may be, or {@code OVERLOADED}
    */
-  public void append(
-      String topic, Optional<String> once, Bytes message, Consumer<Result<Ledgers.Appended>> done) {
+  public void append(String topic, NewItem item, Consumer<Result<Ledgers.Appended>> done) {
     if (publishing >= MAX_CONCURRENT_WRITES) {
       String reason = " large messages are already being published by this node; retry later";
       done.accept(Result.failed(Failure.Kind.OVERLOADED, publishing + reason));
@@ -75,28 +68,35 @@ public final class MessageChunks {
           publishing--;
           done.accept(result);
         };
-    appendChunks(topic, message, new ArrayList<>())
+    Bytes message = item.payload();
+    LedgerName ledger = LedgerName.of(topic);
+    long upload = 1 + random.nextLong(Long.MAX_VALUE);
+    Bytes manifest =
+        new ChunkManifest(message.size(), ChunkManifest.checksumOf(message), upload).encode();
+    addChunks(ledger, upload, message, 0)
         .start(
             stored -> {
-              if (stored instanceof Result.Ok<ChunkManifest> ok) {
-                ledgers.append(LedgerName.of(topic), once, ok.value().encode(), timeout, ended);
-              } else if (stored instanceof Result.Failed<?> failed) {
+              if (stored instanceof Result.Failed<?> failed) {
                 ended.accept(notPublished(failed.failure()));
+              } else {
+                ledgers.append(ledger, item.uploaded(manifest, upload), timeout, ended);
               }
             });
   }
 
-  private Async<ChunkManifest> appendChunks(String topic, Bytes message, List<Long> stored) {
-    if (stored.size() == ChunkManifest.count(message.size())) {
-      return Async.of(new ChunkManifest(message.size(), ChunkManifest.checksumOf(message), stored));
+  private Async<Integer> addChunks(LedgerName ledger, long upload, Bytes message, int number) {
+    if (number == ChunkManifest.count(message.size())) {
+      return Async.of(number);
     }
-    Bytes chunk = ChunkManifest.chunk(message, stored.size());
-    Async<Ledgers.Appended> append = done -> ledgers.append(ledger(topic), chunk, timeout, done);
-    return append.then(
-        appended -> {
-          stored.add(appended.sequence());
-          return appendChunks(topic, message, stored);
-        });
+    Bytes chunk = ChunkManifest.chunk(message, number);
+    Async<Integer> add = done -> ledgers.addChunk(ledger, upload, number, chunk, timeout, done);
+    return add.then(
+        stored ->
+            stored == number + 1
+                ? addChunks(ledger, upload, message, stored)
+                : done ->
+                    done.accept(
+                        Result.failed(Failure.Kind.UNAVAILABLE, "the earlier ones have expired")));
   }
 
   /** Without a manifest the message does not exist, whatever became of the chunk. */
@@ -116,7 +116,7 @@ public final class MessageChunks {
    */
   public Async<Optional<Bytes>> read(String topic, Bytes item) {
     return ChunkManifest.isManifest(item)
-        ? done -> read(new ReadKey(ledger(topic), ChunkManifest.decode(item)), done)
+        ? done -> read(new ReadKey(LedgerName.of(topic), ChunkManifest.decode(item)), done)
         : Async.of(Optional.of(item));
   }
 
@@ -139,24 +139,19 @@ public final class MessageChunks {
   /** Copies the chunks from {@code number} on into the message. */
   private Async<Optional<Bytes>> readChunks(ReadKey key, byte[] message, int number) {
     ChunkManifest manifest = key.manifest();
-    if (number == manifest.chunks().size()) {
+    if (number == ChunkManifest.count(manifest.size())) {
       Bytes whole = Bytes.of(message);
       boolean isSame = ChunkManifest.checksumOf(whole) == manifest.checksum();
       return Async.of(isSame ? Optional.of(whole) : Optional.empty());
     }
-    long chunk = manifest.chunks().get(number);
-    Async<Ledgers.Page> read = done -> ledgers.read(key.ledger(), chunk - 1, timeout, done);
+    Async<Optional<Bytes>> read =
+        done -> ledgers.readChunk(key.ledger(), manifest.upload(), number, timeout, done);
     return read.then(
-        page -> {
-          List<Ledgers.Item> items = page.items();
-          boolean isKept =
-              !items.isEmpty()
-                  && items.get(0).sequence() == chunk
-                  && items.get(0).payload().size() == manifest.chunkBytes(number);
-          if (!isKept) {
+        chunk -> {
+          if (chunk.isEmpty() || chunk.get().size() != manifest.chunkBytes(number)) {
             return Async.of(Optional.empty());
           }
-          byte[] bytes = items.get(0).payload().array();
+          byte[] bytes = chunk.get().array();
           System.arraycopy(bytes, 0, message, number * ChunkManifest.CHUNK_BYTES, bytes.length);
           return readChunks(key, message, number + 1);
         });

@@ -26,7 +26,7 @@ public final class Children {
   private static final int MAX_CLIENTS = 4_096;
 
   private final TopicsContext context;
-  private final Map<Id, Child> children = new LinkedHashMap<>();
+  private final Map<Id, Child> children = new LinkedHashMap<>(2);
 
   Children(TopicsContext context) {
     this.context = context;
@@ -48,6 +48,11 @@ public final class Children {
     int members = members().size();
     return contains(peer.id())
         || (peer.isClient() ? size() - members < MAX_CLIENTS : members < context.config().fanOut());
+  }
+
+  /** Whether a further client should try another member first. */
+  boolean isCrowdedFor(Peer peer) {
+    return peer.isClient() && !contains(peer.id()) && size() >= context.config().fanOut();
   }
 
   /** Returns the children that are not clients. */

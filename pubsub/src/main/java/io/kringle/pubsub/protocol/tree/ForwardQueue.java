@@ -23,7 +23,7 @@ final class ForwardQueue {
   private final TopicsContext context;
   private final String topic;
   private final Children children;
-  private final List<NumberedMessage> waiting = new ArrayList<>();
+  private final List<NumberedMessage> waiting = new ArrayList<>(0);
 
   ForwardQueue(TopicsContext context, String topic, Children children) {
     this.context = context;

@@ -40,6 +40,9 @@ final class ParentLink {
   private List<Id> path = List.of();
   private int attempts;
 
+  /** Whether this client is joining at another member than the one on its way to the root. */
+  private boolean isFallback;
+
   /** The depth of the latest invitation accepted for the current join. */
   private int depth;
 
@@ -58,14 +61,27 @@ final class ParentLink {
   void join(boolean rootOnly) {
     forget();
     attempts = rootOnly ? JOINS_ON_THE_WAY : 0;
+    isFallback = false;
     send();
+  }
+
+  /**
+   * Turns to the owner of this client's own id, which spreads a large audience over the members.
+   */
+  void crowded() {
+    if (isJoining() && !isFallback) {
+      stopJoining();
+      isFallback = true;
+      attempts = 0;
+      send();
+    }
   }
 
   private void send() {
     attempts++;
     depth = 0;
     retry = context.after(TopicsConfig.JOIN_RETRY, this::send);
-    boolean triesHome = context.self().isClient() && attempts <= JOINS_ON_THE_WAY;
+    boolean triesHome = isFallback && attempts <= JOINS_ON_THE_WAY;
     context.routing().route(triesHome ? context.self().id() : key, request());
   }
 
@@ -73,7 +89,7 @@ final class ParentLink {
     reportedBelow = below.getAsInt();
     // No node waits for a client, so the first member on the route may always adopt it.
     boolean rootOnly = attempts > JOINS_ON_THE_WAY && !context.self().isClient();
-    return new JoinTree(topic, context.self(), reportedBelow, rootOnly);
+    return new JoinTree(topic, context.self(), reportedBelow, rootOnly, isFallback);
   }
 
   /** Handles an invitation from a child of a full parent. The first one of each depth wins. */

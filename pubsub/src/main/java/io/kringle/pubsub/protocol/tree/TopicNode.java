@@ -1,5 +1,6 @@
 package io.kringle.pubsub.protocol.tree;
 
+import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.messages.TreeMessage;
@@ -33,6 +34,11 @@ public final class TopicNode {
   /** The maximum number of times that a join is pushed down; it is then dropped and retried. */
   private static final int MAX_DEPTH = 64;
 
+  /** The token for which the topic counts, and its assumed heap. */
+  final String token;
+
+  final int bytes;
+
   private final TopicsContext context;
   private final String name;
   private final Id key;
@@ -45,7 +51,15 @@ public final class TopicNode {
   private boolean isRoot;
   private int turn;
 
-  TopicNode(TopicsContext context, DurableSubscriptions durables, RootLoader loader, String name) {
+  TopicNode(
+      TopicsContext context,
+      DurableSubscriptions durables,
+      RootLoader loader,
+      String name,
+      String token,
+      int bytes) {
+    this.token = token;
+    this.bytes = bytes;
     this.loader = loader;
     this.context = context;
     this.name = name;
@@ -202,6 +216,10 @@ public final class TopicNode {
    */
   void adopt(JoinTree join, int depth) {
     Peer child = join.child();
+    if (!join.isFallback() && children.isCrowdedFor(child)) {
+      context.world().send(child, new TreeMessage.Crowded(name));
+      return;
+    }
     if (!children.hasRoomFor(child)) {
       if (depth < MAX_DEPTH) {
         Invite invite = new Invite(join, depth + 1);
@@ -263,6 +281,18 @@ public final class TopicNode {
       beatTo(from);
     } else {
       context.world().send(from, new NotParent(name));
+    }
+  }
+
+  public void crowded() {
+    up.crowded();
+  }
+
+  /** Fails the subscribers that wait here and below. Confirmed ones wait for the next attempt. */
+  public void noRoom(TreeMessage.NoRoom refusal) {
+    if (up.isJoining()) {
+      children.peers().forEach(child -> context.world().send(child, refusal));
+      subscribers.failWaiting(Failure.of(Failure.Kind.OVERLOADED, refusal.reason()));
     }
   }
 

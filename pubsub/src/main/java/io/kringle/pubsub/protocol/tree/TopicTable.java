@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,15 +25,22 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: exactly one timer runs while there are topics.
  */
 public final class TopicTable implements RingListener, Ledgers.Listener {
-  /** The assumed heap of a topic without its messages. */
-  private static final int TOPIC_BYTES = 2 << 10;
+  /**
+   * The assumed heap of a topic without its messages, and of one with a subscriber on this node.
+   */
+  private static final int TOPIC_BYTES = 1 << 10;
+
+  private static final int SUBSCRIBED_TOPIC_BYTES = 3 << 10;
+
+  /** A client has no use for the budgets of a leader and of the HTTP gateway. */
+  private static final int CLIENT_BUDGETS = 4;
 
   private final TopicsContext context;
   private final DurableSubscriptions durables;
   private final RootLoader loader;
   private final Map<String, TopicNode> topics = new LinkedHashMap<>();
   private final Map<Id, TopicNode> byKey = new HashMap<>();
-  private final Map<String, String> tokens = new HashMap<>();
+  private final long maxBytes;
   private final FairShare shares;
   private boolean ticking;
 
@@ -42,7 +49,9 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
     this.context = context;
     this.loader = new RootLoader(context.ledgers());
 
-    this.shares = FairShare.ofStored(capacity(), Long.MAX_VALUE);
+    long budget = HeapShares.TOPICS.of(context.world().maxHeapBytes());
+    this.maxBytes = context.self().isClient() ? CLIENT_BUDGETS * budget : budget;
+    this.shares = FairShare.ofStored(context.config().maxTopics(), maxBytes);
   }
 
   public @Nullable TopicNode find(String name) {
@@ -58,24 +67,47 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
     return topics.size();
   }
 
-  /** Returns null if the topic is new and the table, or the token's share of it, is full. */
-  public @Nullable TopicNode findOrCreate(String name, String token) {
+  /** Returns the topic for a subscriber on this node; null if it is new and the table is full. */
+  public @Nullable TopicNode findOrCreate(String name) {
+    return findOrCreate(name, FairShare.ANONYMOUS, SUBSCRIBED_TOPIC_BYTES);
+  }
+
+  /** Returns the topic for a child; null also if the token has had its share. */
+  @Nullable TopicNode findOrCreate(String name, String token) {
+    return findOrCreate(name, token, TOPIC_BYTES);
+  }
+
+  private @Nullable TopicNode findOrCreate(String name, String token, int bytes) {
     TopicNode known = topics.get(name);
     if (known != null || !shares.admits(token)) {
       return known;
     }
-    TopicNode topic = new TopicNode(context, durables, loader, name);
+    TopicNode topic = new TopicNode(context, durables, loader, name, token, bytes);
     topics.put(name, topic);
     byKey.put(topic.key(), topic);
-    tokens.put(name, token);
-    shares.add(token, 1, 0);
+    shares.add(token, 1, bytes);
     tickLater();
     return topic;
   }
 
-  private long capacity() {
-    long affordable = HeapShares.TOPICS.of(context.world().maxHeapBytes()) / TOPIC_BYTES;
-    return Math.min(context.config().maxTopics(), affordable);
+  /** Names the limit that keeps a token from adding a topic, and the way out. */
+  public String describeLimit(String token) {
+    boolean isShare = !token.equals(FairShare.ANONYMOUS) && shares.admits(FairShare.ANONYMOUS);
+    boolean isHeap =
+        (double) shares.bytes() / maxBytes >= (double) size() / context.config().maxTopics();
+    return "node %s has %d topics with subscribers, which is %s %s"
+        .formatted(
+            context.self().id().brief(),
+            size(),
+            isShare ? "the share of token " + token + " in" : "all of",
+            isHeap
+                ? "what its heap allows; raise -Xmx, or add nodes"
+                : "kringle.topics.max-topics; raise that, or add nodes");
+  }
+
+  /** Returns the token that holds the most topics. */
+  public Optional<FairShare.Largest> largestUser() {
+    return shares.largest();
   }
 
   public void shrinkCaches() {
@@ -96,7 +128,7 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
         topic.end();
         topics.remove(topic.name());
         byKey.remove(topic.key());
-        shares.add(Objects.requireNonNull(tokens.remove(topic.name())), -1, 0);
+        shares.add(topic.token, -1, -topic.bytes);
       }
     }
     ticking = false;

@@ -2,6 +2,7 @@ package io.kringle.pubsub.protocol.tree;
 
 import io.kringle.pubsub.messages.TreeMessage.Adopt;
 import io.kringle.pubsub.messages.TreeMessage.JoinTree;
+import io.kringle.pubsub.messages.TreeMessage.NoRoom;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -22,7 +23,7 @@ public record TreeJoins(TopicsContext context, TopicTable topics) {
   }
 
   private ForwardHook.Decision joinPasses(Delivery delivery, JoinTree join, Peer next) {
-    boolean here = !context.isSelf(join.child().id()) && admit(join, 0);
+    boolean here = !context.isSelf(join.child().id()) && admit(join, 0, false);
     return here ? ForwardHook.Decision.STOP : ForwardHook.Decision.CONTINUE;
   }
 
@@ -38,8 +39,13 @@ public record TreeJoins(TopicsContext context, TopicTable topics) {
     }
   }
 
+  /** Handles a join that goes no further than this node. */
+  public void admit(JoinTree join, int depth) {
+    var unused = admit(join, depth, true);
+  }
+
   /** Adopts the child if this node may, and returns whether it did. */
-  public boolean admit(JoinTree join, int depth) {
+  private boolean admit(JoinTree join, int depth, boolean isLast) {
     boolean leads = context.ledgers().leads(Id.ofKey(join.topic()));
     TopicNode known = topics.find(join.topic());
     boolean passes =
@@ -47,8 +53,12 @@ public record TreeJoins(TopicsContext context, TopicTable topics) {
     if (passes || context.isSelf(join.child().id()) || context.self().isClient()) {
       return false;
     }
-    TopicNode topic = topics.findOrCreate(join.topic(), context.tokenOf(join.child()));
+    String token = context.tokenOf(join.child());
+    TopicNode topic = topics.findOrCreate(join.topic(), token);
     if (topic == null) {
+      if (isLast) {
+        context.world().send(join.child(), new NoRoom(join.topic(), topics.describeLimit(token)));
+      }
       return false;
     }
     topic.adopt(join, depth);

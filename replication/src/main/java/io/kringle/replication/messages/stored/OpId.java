@@ -19,7 +19,12 @@ public record OpId(long session, long counter) {
     Id hash =
         Id.hash(
             ByteBuffer.allocate(Id.BYTES + name.length).put(ledger.toBytes()).put(name).array());
-    return new OpId(hash.high(), hash.middle());
+    return new OpId(hash.high(), hash.middle() | Long.MIN_VALUE);
+  }
+
+  /** Whether the id is {@link #named}. No session counts that far. */
+  public boolean isNamed() {
+    return counter < 0;
   }
 
   /** Handwritten, as the generated method takes four times as long, and runs for each entry. */

@@ -43,6 +43,37 @@ public final class StorageKeys {
     return ofLedger(ledger) + HexFormat.of().toHexDigits(sequence);
   }
 
+  /** Returns the key of the holds of a ledger, which sorts after its items. */
+  public static String ofHolds(Id ledger) {
+    return ofLedger(ledger) + "h";
+  }
+
+  /** Returns the key of a {@link LedgerItems.Receipt}, which sorts after the ledger's items. */
+  public static String ofReceipt(Id ledger, OpId key, boolean isOfSender) {
+    HexFormat hex = HexFormat.of();
+    return ofLedger(ledger)
+        + (isOfSender ? "rs" : "rk")
+        + hex.toHexDigits(key.session())
+        + hex.toHexDigits(key.counter());
+  }
+
+  /** Returns the key of an upload to a ledger, which sorts after the ledger's items. */
+  public static String ofUpload(Id ledger, long upload) {
+    return ofLedger(ledger) + "u" + HexFormat.of().toHexDigits(upload);
+  }
+
+  /** Whether a key is that of a ledger's holds, receipts, uploads or chunks. */
+  public static boolean followsItems(Id ledger, String key) {
+    return isReserved(key)
+        && key.startsWith(ofLedger(ledger))
+        && key.compareTo(ofHolds(ledger)) >= 0;
+  }
+
+  /** Returns the key of a chunk, which sorts after its upload. */
+  public static String ofChunk(Id ledger, long upload, int number) {
+    return ofUpload(ledger, upload) + HexFormat.of().toHexDigits((byte) number);
+  }
+
   /** Returns the key of a value of a {@link LargeRecord}. */
   public static String ofValue(Id record, long number) {
     return VALUE + record + HexFormat.of().toHexDigits(number);

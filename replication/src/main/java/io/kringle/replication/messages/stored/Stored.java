@@ -8,7 +8,16 @@ import io.kringle.ring.Message;
  * map (collection).
  */
 public sealed interface Stored extends Message
-    permits StoredState, LedgerHead, LedgerItems, LargeRecord, Stored.Value, Stored.CollectionItem {
+    permits StoredState,
+        LedgerHead,
+        LedgerItems,
+        LedgerHead.Holds,
+        LedgerItems.Receipt,
+        LedgerItems.Upload,
+        LedgerItems.Upload.Chunk,
+        LargeRecord,
+        Stored.Value,
+        Stored.CollectionItem {
   /** Returns the log index of the last change. */
   long index();
 

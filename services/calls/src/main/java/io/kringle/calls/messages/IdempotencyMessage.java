@@ -56,9 +56,10 @@ public sealed interface IdempotencyMessage extends Message {
    * @param token the token of the node that handles or handled it
    * @param until the expiry time, by the arc's clock
    * @param isWithdrawn whether it ended without a response, and is free for another token
+   * @param time when it began or ended, by the arc's clock
    */
   record RequestRecord(
-      long token, boolean isOver, long until, boolean isWithdrawn, UnknownFields unknown)
+      long token, boolean isOver, long until, boolean isWithdrawn, long time, UnknownFields unknown)
       implements IdempotencyMessage {}
 
   /** A stored response. It is separate because all {@link RequestRecord}s are loaded together. */

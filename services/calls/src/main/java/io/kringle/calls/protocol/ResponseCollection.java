@@ -7,6 +7,7 @@ import io.kringle.calls.messages.IdempotencyMessage.Completed;
 import io.kringle.calls.messages.IdempotencyMessage.HandlerLost;
 import io.kringle.calls.messages.IdempotencyMessage.RequestRecord;
 import io.kringle.calls.messages.IdempotencyMessage.Verdict;
+import io.kringle.common.Deduplication;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ItemPrefetcher;
@@ -40,8 +41,11 @@ final class ResponseCollection implements ServiceState {
   /** A node that is silent for longer counts as lost, and its requests may be handled again. */
   private static final Duration LEASE = Duration.ofSeconds(4);
 
-  /** The maximum number of stored requests per key. The oldest responses are evicted first. */
-  static final int MAX_REQUESTS = 1_000;
+  /**
+   * The maximum number of stored requests per key. The oldest responses are evicted first, but none
+   * within {@link Deduplication#MIN_WINDOW}.
+   */
+  static final int MAX_REQUESTS = 10_000;
 
   private static final int ENTRY_BYTES = 192;
   private static final String REQUEST = "q";
@@ -154,7 +158,9 @@ final class ResponseCollection implements ServiceState {
       open.complete(
           Result.failed(
               Failure.Kind.OVERLOADED,
-              MAX_REQUESTS + " requests with this key are already being handled"));
+              MAX_REQUESTS
+                  + " requests with this routing key are running or less than two minutes old;"
+                  + " retry later, or spread them over more keys"));
       return;
     }
     UnknownFields unknown =
@@ -162,7 +168,7 @@ final class ResponseCollection implements ServiceState {
             .map(RequestRecord::unknown)
             .orElse(UnknownFields.NONE);
     RequestRecord taken =
-        new RequestRecord(begin.token(), false, now() + begin.keepMillis(), false, unknown);
+        new RequestRecord(begin.token(), false, now() + begin.keepMillis(), false, now(), unknown);
     batch.put(REQUEST + begin.request(), taken);
     batch.markAddsData();
     Optional<Failure> refusal = items.change(batch);
@@ -183,7 +189,8 @@ final class ResponseCollection implements ServiceState {
     Set<String> forgotten = new LinkedHashSet<>();
     pick(forgotten, 0, this::isOld);
     pick(forgotten, max, (request, known) -> known.isWithdrawn());
-    pick(forgotten, max, (request, known) -> known.isOver());
+    long recent = now() - Deduplication.MIN_WINDOW.toMillis();
+    pick(forgotten, max, (request, known) -> known.isOver() && known.time() < recent);
     for (String request : forgotten) {
       batch.remove(REQUEST + request);
       batch.remove(ANSWER + request);
@@ -250,7 +257,7 @@ final class ResponseCollection implements ServiceState {
   private void keep(Complete end, RequestRecord known, OpenRequest<Verdict> open) {
     long until = now() + end.keepMillis();
     RequestRecord over =
-        new RequestRecord(known.token(), true, until, end.isWithdrawn(), known.unknown());
+        new RequestRecord(known.token(), true, until, end.isWithdrawn(), now(), known.unknown());
     WriteBatch batch = items.batch();
     batch.put(REQUEST + end.request(), over);
     if (!end.isWithdrawn()) {

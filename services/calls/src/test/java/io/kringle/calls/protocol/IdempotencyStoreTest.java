@@ -168,18 +168,38 @@ final class IdempotencyStoreTest {
   }
 
   @Test
-  void thousandStoredResponsesSurviveRefusalsAndCleanup() {
+  @Tag("long")
+  void storedResponsesAtTheLimitSurviveRefusalsAndCleanup() {
     cluster.await(bring("first", 1));
     cluster.run(Duration.ofSeconds(1));
-    for (int i = 0; i < 998; i++) {
+    for (int i = 0; i < ResponseCollection.MAX_REQUESTS - 2; i++) {
       bring("request " + i, 1);
       cluster.run(Duration.ofMillis(5));
     }
+    cluster.run(Duration.ofMinutes(2));
     refuse("refused");
     cluster.run(Duration.ofSeconds(3));
     cluster.await(bring("last", 1));
     cluster.collections.findAll();
     assertThat(cluster.await(bring("first", 2)).payload().toUtf8()).isEqualTo("by 1");
+  }
+
+  @Test
+  @Tag("long")
+  void busyKeyRejectsNewRequestsInsteadOfForgettingRecentOnes() {
+    cluster.await(bring("first", 1));
+    for (int i = 1; i < ResponseCollection.MAX_REQUESTS; i++) {
+      bring("request " + i, 1);
+      cluster.run(Duration.ofMillis(5));
+    }
+    Cluster.Answer<ServiceResponse> excess = bring("excess", 1);
+    cluster.run(Duration.ofSeconds(40));
+
+    assertThat(kind(excess)).isEqualTo(Failure.Kind.OVERLOADED);
+    assertThat(cluster.await(bring("first", 2)).payload().toUtf8()).isEqualTo("by 1");
+
+    cluster.run(Duration.ofMinutes(2));
+    assertThat(cluster.await(bring("excess", 2)).payload().toUtf8()).isEqualTo("by 2");
   }
 
   /** Forty requests, each brought to three nodes, while nodes die and others lead. */

@@ -10,6 +10,7 @@ import io.kringle.entities.messages.EntityMessage.Rejected;
 import io.kringle.entities.messages.EntityMetadata;
 import io.kringle.entities.messages.EntityMetadata.Outgoing;
 import io.kringle.entities.messages.Receiver;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.ring.Message;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
@@ -40,9 +41,6 @@ final class Outbox {
   private static final int EXCERPT_RATIO = 32;
 
   private static final int MAX_EXCERPT_BYTES = 16 * 1024;
-
-  /** The messages to a queue or topic whose acknowledgements share a commit. */
-  private static final int MAX_PUSHED = 64;
 
   private final EntityId entity;
   private final HostContext host;
@@ -135,21 +133,26 @@ final class Outbox {
               result -> ended(receiver, result));
     } else {
       List<Outgoing> own = byReceiver.getOrDefault(receiver, List.of());
-      push(receiver, own.stream().limit(MAX_PUSHED).map(headers::complete).toList().iterator(), 0);
+      push(
+          receiver,
+          version,
+          own.stream().limit(OutboxPosition.MAX_MESSAGES).map(headers::complete).toList(),
+          0);
     }
   }
 
   /** Sends messages to a queue or topic one by one, so that a failure cannot reorder them. */
-  private void push(Receiver receiver, Iterator<Outgoing> messages, long last) {
-    Outgoing message = messages.next();
+  private void push(Receiver receiver, long readIn, List<Outgoing> messages, long last) {
+    Outgoing message = messages.get(0);
     host.sinks()
         .send(
             receiver,
-            entity.position() + "/" + message.id(),
+            new OutboxPosition(
+                entity.position(), readIn, messages.stream().map(Outgoing::id).toList()),
             message.command(),
             failure -> {
-              if (failure.isEmpty() && messages.hasNext()) {
-                push(receiver, messages, message.id());
+              if (failure.isEmpty() && messages.size() > 1) {
+                push(receiver, readIn, messages.subList(1, messages.size()), message.id());
               } else {
                 long reached = failure.isEmpty() ? message.id() : last;
                 Optional<Failed> lasting =

@@ -3,6 +3,7 @@ package io.kringle.entities.protocol;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.entities.messages.Receiver;
+import io.kringle.replication.OutboxPosition;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -10,10 +11,10 @@ import java.util.function.Consumer;
 @FunctionalInterface
 public interface Sinks {
   /**
-   * Enqueues a task or publishes a message, unless its receiver remembers the key.
+   * Enqueues a task or publishes a message, unless its receiver has taken it before.
    *
    * @param done runs at most once, in a later step; it gets the failure, if any, which is {@code
    *     UNAVAILABLE} if it may pass by itself
    */
-  void send(Receiver to, String key, Bytes payload, Consumer<Optional<Failure>> done);
+  void send(Receiver to, OutboxPosition position, Bytes payload, Consumer<Optional<Failure>> done);
 }

@@ -3,24 +3,26 @@ package io.kringle.entities.runtime;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
-import io.kringle.TaskOptions;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.entities.messages.Receiver;
 import io.kringle.entities.protocol.Sinks;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Envelope;
+import io.kringle.node.spi.OutboxReceivers;
+import io.kringle.replication.OutboxPosition;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Implements {@link Sinks} with the node's Java API, since no feature depends on another. */
+/** Implements {@link Sinks} with the node's APIs, since no feature depends on another. */
 record LiveSinks(Kringle node, Consumer<Runnable> inStep) implements Sinks {
   @Override
-  public void send(Receiver to, String key, Bytes payload, Consumer<Optional<Failure>> done) {
+  public void send(
+      Receiver to, OutboxPosition position, Bytes payload, Consumer<Optional<Failure>> done) {
     Consumer<Optional<Failure>> later = failure -> inStep.accept(() -> done.accept(failure));
     try {
       var unused =
-          start(to, key, Envelope.open(payload))
+          start(to, position, Envelope.open(payload))
               .onLoop()
               .whenComplete(
                   (sent, thrown) ->
@@ -31,13 +33,13 @@ record LiveSinks(Kringle node, Consumer<Runnable> inStep) implements Sinks {
     }
   }
 
-  private KringleFuture<?> start(Receiver to, String key, Envelope message) {
+  private KringleFuture<?> start(Receiver to, OutboxPosition position, Envelope message) {
     return to instanceof Receiver.ToQueue queue
-        ? node.tasks()
-            .queue(queue.name(), byte[].class)
-            .enqueue(message.payload(), TaskOptions.DEFAULT.unique(key).headers(message.headers()))
-        : node.topics()
-            .publishOnce(((Receiver.ToTopic) to).name(), key, message.payload(), message.headers());
+        ? node.feature(OutboxReceivers.Queues.class)
+            .enqueue(queue.name(), position, message.payload(), message.headers())
+        : node.feature(OutboxReceivers.Topics.class)
+            .publish(
+                ((Receiver.ToTopic) to).name(), position, message.payload(), message.headers());
   }
 
   private static Failure failure(Throwable thrown) {

@@ -3,6 +3,7 @@ package io.kringle.tasks.messages;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
@@ -210,6 +211,27 @@ public sealed interface TaskItem extends Message {
   record Pointer(String to) implements TaskItem {
     public Pointer {
       TaskFields.id(to);
+    }
+  }
+
+  /** An item that the sweep removes after a time on the partition's clock. */
+  interface Expiring extends Message {
+    long expires();
+  }
+
+  /** Ends the reservation of a unique key whose outcome was evicted soon after it. */
+  record KeyExpiry(long expires) implements TaskItem, Expiring {
+    public KeyExpiry {
+      Ranges.number("expires", expires);
+    }
+  }
+
+  /** The last task that was taken from the outbox of a sender. */
+  record SenderCursor(OutboxPosition.Cursor cursor, String task, long expires)
+      implements TaskItem, Expiring {
+    public SenderCursor {
+      TaskFields.id(task);
+      Ranges.number("expires", expires);
     }
   }
 

@@ -7,6 +7,7 @@ import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.node.spi.Envelope;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.replication.service.ChargedRequest;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.LeaderRequest;
@@ -38,8 +39,10 @@ public sealed interface TaskMessage extends Message {
    * Enqueues tasks.
    *
    * @param generation the generation of the layout by which the tasks were routed
+   * @param positions those of the tasks that come from an outbox
    */
-  record Enqueue(String queue, long generation, List<NewTask> tasks)
+  record Enqueue(
+      String queue, long generation, List<NewTask> tasks, List<OutboxPosition.InBatch> positions)
       implements TaskMessage, LeaderRequest<EnqueueResponse>, OfQueue {
     public Enqueue {
       Names.check(queue);
@@ -47,6 +50,12 @@ public sealed interface TaskMessage extends Message {
 
       tasks.forEach(task -> TaskFields.requestedStart(task.at()));
       tasks = Ranges.atMost("tasks", MAX_TASKS, tasks);
+      positions = Ranges.atMost("positions", tasks.size(), positions);
+    }
+
+    /** Creates a request for tasks that come from no outbox. */
+    public Enqueue(String queue, long generation, List<NewTask> tasks) {
+      this(queue, generation, tasks, List.of());
     }
   }
 
@@ -245,8 +254,11 @@ public sealed interface TaskMessage extends Message {
     }
   }
 
-  /** An enqueued task; {@code isNew} is false if its unique key was taken. */
+  /** An enqueued task; {@code isNew} is false if its unique key or outbox position was taken. */
   record Accepted(String id, boolean isNew) {
+    /** Stands for a task that was not added, because its outbox position is stale. */
+    public static final Accepted STALE = new Accepted("", false);
+
     public Accepted {
       TaskFields.id(id);
     }

@@ -58,6 +58,8 @@ public final class TaskWireNumbers {
         .addCarried(415, QueueItem.Job.class)
         .addCarried(416, QueueItem.Retries.class)
         .addCarried(417, QueueMessage.SetRetries.class)
-        .addCarried(418, TaskItem.ScheduleBody.class);
+        .addCarried(418, TaskItem.ScheduleBody.class)
+        .addCarried(419, TaskItem.KeyExpiry.class)
+        .addCarried(420, TaskItem.SenderCursor.class);
   }
 }

@@ -58,7 +58,12 @@ public final class TaskPermissions {
   }
 
   private void allowManaging() {
-    allow(TaskMessage.Enqueue.class, PUBLISH);
+    // A forged position would make the queue drop the tasks of an entity.
+    schema.allowFromClients(
+        TaskMessage.Enqueue.class,
+        add ->
+            require(add, PUBLISH)
+                .and(Requirement.rule("without an outbox", sender -> add.positions().isEmpty())));
     allow(TaskMessage.CancelOrRetry.class, PUBLISH);
     allow(TaskMessage.RemoveDead.class, PUBLISH);
     allow(TaskMessage.ListTasks.class, READ);

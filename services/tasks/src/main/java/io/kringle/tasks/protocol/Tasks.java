@@ -19,6 +19,7 @@ import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.CollectionKind;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceBuilder;
@@ -147,7 +148,13 @@ public final class Tasks implements Layer {
    */
   public void enqueue(
       String queue, Bytes body, TaskOptions options, Consumer<Result<EnqueuedTask>> done) {
-    producer.add(queue, body, options, done);
+    producer.add(queue, body, options, Optional.empty(), done);
+  }
+
+  /** Enqueues a task from an outbox, unless the queue has taken it before. */
+  public void enqueue(
+      String queue, OutboxPosition position, Bytes body, Consumer<Result<EnqueuedTask>> done) {
+    producer.add(queue, body, TaskOptions.DEFAULT, Optional.of(position), done);
   }
 
   /** Enqueues tasks in order, with one result each; see {@link KringleQueue#enqueueAll}. */

@@ -26,6 +26,7 @@ import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.admission.ResourcePool;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.observe.ApiOperation;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.protocol.Tasks;
@@ -81,6 +82,15 @@ record LiveQueue<T>(
                 Bytes stored = Envelope.seal(headers, body);
                 return (tasks, done) -> tasks.enqueue(name, stored, options, done);
               });
+        });
+  }
+
+  KringleFuture<EnqueuedTask> enqueue(OutboxPosition position, Bytes body, Headers given) {
+    return send(
+        given,
+        headers -> {
+          Bytes stored = Envelope.seal(headers, body);
+          return (tasks, done) -> tasks.enqueue(name, position, stored, done);
         });
   }
 

@@ -1,16 +1,19 @@
 package io.kringle.tasks.runtime;
 
+import io.kringle.Headers;
 import io.kringle.KringleFuture;
-import io.kringle.KringleQueue;
 import io.kringle.KringleTasks;
 import io.kringle.MemberList;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
+import io.kringle.common.Bytes;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.OutboxReceivers;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.tasks.QueueListing;
 import io.kringle.tasks.protocol.Tasks;
 import java.time.Duration;
@@ -25,7 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The application's entry point to the durable task queues on a running node. */
-final class LiveTasks extends WorkerRuntime implements KringleTasks, QueueListing {
+final class LiveTasks extends WorkerRuntime
+    implements KringleTasks, QueueListing, OutboxReceivers.Queues {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
 
   private final QueueMeters meters;
@@ -37,7 +41,8 @@ final class LiveTasks extends WorkerRuntime implements KringleTasks, QueueListin
 
   @Override
   public Map<Class<?>, Object> apis() {
-    return Map.of(KringleTasks.class, this, QueueListing.class, this);
+    return Map.of(
+        KringleTasks.class, this, QueueListing.class, this, OutboxReceivers.Queues.class, this);
   }
 
   @Override
@@ -46,7 +51,13 @@ final class LiveTasks extends WorkerRuntime implements KringleTasks, QueueListin
   }
 
   @Override
-  public <T> KringleQueue<T> queue(String name, Class<T> type) {
+  public KringleFuture<?> enqueue(
+      String queue, OutboxPosition position, byte[] task, Headers headers) {
+    return queue(queue, byte[].class).enqueue(position, Bytes.of(task), headers);
+  }
+
+  @Override
+  public <T> LiveQueue<T> queue(String name, Class<T> type) {
     Objects.requireNonNull(name, "the name is null");
     return new LiveQueue<>(this, context.calls(), name, context.payloadTypes().of(type), List.of());
   }

@@ -4,6 +4,7 @@ import io.kringle.EnqueuedTask;
 import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.messages.TaskMessage.EnqueueResponse;
 import io.kringle.tasks.protocol.origin.QueueProducer.Pending;
@@ -60,25 +61,31 @@ final class EnqueueBatcher {
       return;
     }
     List<Pending> tasks = new ArrayList<>();
+    List<OutboxPosition.InBatch> positions = new ArrayList<>();
     long bytes = 0;
     while (!waiting.isEmpty()
         && tasks.size() < TaskMessage.MAX_TASKS
-        && (tasks.isEmpty() || bytes + size(waiting.element().task()) <= MAX_BYTES)) {
-      bytes += size(waiting.element().task());
+        && (tasks.isEmpty() || bytes + size(waiting.element()) <= MAX_BYTES)) {
+      bytes += size(waiting.element());
+      waiting
+          .element()
+          .position()
+          .ifPresent(position -> positions.add(new OutboxPosition.InBatch(tasks.size(), position)));
       tasks.add(waiting.remove());
     }
     isInFlight = true;
     TaskMessage.Enqueue request =
         new TaskMessage.Enqueue(
-            queue, producer.generation(), tasks.stream().map(Pending::task).toList());
+            queue, producer.generation(), tasks.stream().map(Pending::task).toList(), positions);
 
     requests.request(queue, partition, request).start(result -> onResponse(tasks, result));
   }
 
   /** Counts the names too: they take space in the request and in the change that it causes. */
-  private static int size(TaskMessage.NewTask task) {
+  private static int size(Pending pending) {
+    TaskMessage.NewTask task = pending.task();
     int names = task.unique().orElse("").length() + task.tenant().length() + task.lane().length();
-    return task.body().size() + 3 * names;
+    return task.body().size() + 3 * names + pending.position().map(OutboxPosition::bytes).orElse(0);
   }
 
   private void onResponse(List<Pending> tasks, Result<EnqueueResponse> result) {
@@ -122,7 +129,9 @@ final class EnqueueBatcher {
   private Result<EnqueuedTask> enqueued(EnqueueResponse reply, int index, int count) {
     if (reply instanceof TaskMessage.Enqueued enqueued && enqueued.tasks().size() == count) {
       TaskMessage.Accepted task = enqueued.tasks().get(index);
-      return Result.ok(new EnqueuedTask(Partitions.externalId(partition, task.id()), task.isNew()));
+      return task.equals(TaskMessage.Accepted.STALE)
+          ? Result.failed(Failure.Kind.UNAVAILABLE, "a later version of the outbox is being sent")
+          : Result.ok(new EnqueuedTask(Partitions.externalId(partition, task.id()), task.isNew()));
     }
     return Result.failed(
         Failure.Kind.OUTCOME_UNKNOWN, "unexpected response from the queue: " + reply);

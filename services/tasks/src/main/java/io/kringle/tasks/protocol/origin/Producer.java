@@ -9,6 +9,7 @@ import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.Envelope;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.TaskMessage;
@@ -40,9 +41,13 @@ public final class Producer {
 
   /** Adds a task; the caller has checked the name. */
   public void add(
-      String queue, Bytes body, TaskOptions options, Consumer<Result<EnqueuedTask>> done) {
+      String queue,
+      Bytes body,
+      TaskOptions options,
+      Optional<OutboxPosition> position,
+      Consumer<Result<EnqueuedTask>> done) {
     if (hasCapacity(1, done)) {
-      submit(queue, body, options, new Submission(), done);
+      submit(queue, body, options, position, new Submission(), done);
     }
   }
 
@@ -57,7 +62,8 @@ public final class Producer {
       Submission submission = new Submission();
       Callbacks.<TaskRequest<Bytes>, Result<EnqueuedTask>>gather(
           tasks,
-          (each, added) -> submit(queue, each.task(), each.options(), submission, added),
+          (each, added) ->
+              submit(queue, each.task(), each.options(), Optional.empty(), submission, added),
           results -> done.accept(Result.ok(results)));
     }
   }
@@ -88,6 +94,7 @@ public final class Producer {
       String queue,
       Bytes body,
       TaskOptions options,
+      Optional<OutboxPosition> position,
       Submission submission,
       Consumer<Result<EnqueuedTask>> done) {
     Optional<Failure> tooLarge = checkSize(body);
@@ -107,7 +114,7 @@ public final class Producer {
     }
     producers
         .computeIfAbsent(queue, none -> new QueueProducer(requests, queue))
-        .add(new QueueProducer.Pending(task, submission, ended));
+        .add(new QueueProducer.Pending(task, position, submission, ended));
   }
 
   public static TaskMessage.NewTask task(Bytes body, TaskOptions options) {

@@ -3,6 +3,7 @@ package io.kringle.tasks.protocol.origin;
 import io.kringle.EnqueuedTask;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;
@@ -12,8 +13,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Routes this node's new tasks to the partitions of one queue. A task with a lane or a unique key
- * goes to the partition of that name; other tasks go to the partitions in turn, a batch at a time.
+ * Routes this node's new tasks to the partitions of one queue. A task with a sender, a lane or a
+ * unique key goes to the partition of that name; other tasks go to the partitions in turn, a batch
+ * at a time.
  *
  * <p>The producer assumes the default layout until a partition rejects it as stale. It then holds
  * new tasks back, reads the layout from the first partition, and routes the rejected tasks again,
@@ -34,7 +36,10 @@ final class QueueProducer {
 
   /** A task that is not acknowledged yet. */
   record Pending(
-      TaskMessage.NewTask task, Submission submission, Consumer<Result<EnqueuedTask>> done) {}
+      TaskMessage.NewTask task,
+      Optional<OutboxPosition> position,
+      Submission submission,
+      Consumer<Result<EnqueuedTask>> done) {}
 
   QueueProducer(PartitionClient requests, String queue) {
     this.requests = requests;
@@ -43,18 +48,23 @@ final class QueueProducer {
 
   void add(Pending pending) {
     if (rejected.isEmpty()) {
-      partition(route(pending.task())).add(pending);
+      partition(route(pending)).add(pending);
     } else {
       held.add(pending);
     }
   }
 
-  private int route(TaskMessage.NewTask task) {
+  private int route(Pending pending) {
     int count = layout.partitions();
     if (count == 1) {
       return 0;
     }
-    Optional<String> name = task.lane().isEmpty() ? task.unique() : Optional.of(task.lane());
+    TaskMessage.NewTask task = pending.task();
+    Optional<String> name =
+        pending
+            .position()
+            .map(position -> position.sender().toString())
+            .or(() -> task.lane().isEmpty() ? task.unique() : Optional.of(task.lane()));
     if (name.isPresent()) {
       return Partitions.ofName(name.get(), count);
     }

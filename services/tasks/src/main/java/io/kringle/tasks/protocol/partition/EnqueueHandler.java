@@ -1,16 +1,20 @@
 package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Result;
+import io.kringle.replication.OutboxPosition;
 import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.tasks.messages.TaskItem.OpenTask;
 import io.kringle.tasks.messages.TaskItem.Pointer;
+import io.kringle.tasks.messages.TaskItem.SenderCursor;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.messages.TaskMessage.Accepted;
 import io.kringle.tasks.messages.TaskMessage.Enqueue;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Adds new tasks to a queue partition. */
 record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
@@ -27,8 +31,14 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
     WriteBatch draft = partition.items.batch();
     draft.markAddsData();
     Map<String, OpenTask> waiting = new LinkedHashMap<>();
-    List<Accepted> accepted =
-        request.tasks().stream().map(task -> accept(task, now, draft, waiting)).toList();
+    List<Accepted> accepted = new ArrayList<>();
+    for (TaskMessage.NewTask task : request.tasks()) {
+      Supplier<Accepted> add = () -> accept(task, now, draft, waiting);
+      accepted.add(
+          OutboxPosition.InBatch.find(request.positions(), accepted.size())
+              .map(position -> once(position, now, draft, add))
+              .orElseGet(add));
+    }
     long added = accepted.stream().filter(Accepted::isNew).count();
     Result<TaskMessage.EnqueueResponse> result =
         partition.change(
@@ -37,6 +47,25 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
       waiting.forEach(partition.fairQueue::add);
     }
     return result;
+  }
+
+  /** Adds a task from an outbox, unless the cursor of its sender has passed it. */
+  private Accepted once(
+      OutboxPosition position, long now, WriteBatch draft, Supplier<Accepted> add) {
+    String key = PartitionKeys.sender(position);
+    Optional<SenderCursor> known = partition.items.find(SenderCursor.class, key, draft);
+    return switch (known
+        .map(sender -> position.after(sender.cursor()))
+        .orElse(OutboxPosition.Verdict.NEW)) {
+      case DUPLICATE -> new Accepted(known.orElseThrow().task(), false);
+      case STALE -> Accepted.STALE;
+      case NEW -> {
+        Accepted added = add.get();
+        long expires = now + OutboxPosition.CURSOR_LIFETIME.toMillis();
+        draft.put(key, new SenderCursor(position.cursor(), added.id(), expires));
+        yield added;
+      }
+    };
   }
 
   /** Makes the dry run of {@link #expireKeyHolder}. */

@@ -1,5 +1,6 @@
 package io.kringle.tasks.protocol.partition;
 
+import io.kringle.replication.OutboxPosition;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.tasks.messages.TaskItem;
@@ -35,6 +36,7 @@ final class PartitionKeys {
   static final String FOLLOWER = "w";
   static final String START_LOG = "q";
   static final String JOB = "j";
+  static final String EXPIRING = "x";
 
   /** The prefixes under which a task can be found by its id. */
   static final List<String> BY_ID =
@@ -79,6 +81,11 @@ final class PartitionKeys {
   static Optional<String> unique(TaskMessage.NewTask task) {
     String scope = task.lane().isEmpty() ? "" : task.lane().length() + ":" + task.lane();
     return task.unique().map(key -> UNIQUE + Id.ofKey(scope + key));
+  }
+
+  /** Returns the item key for the cursor of an outbox. */
+  static String sender(OutboxPosition position) {
+    return EXPIRING + position.sender();
   }
 
   static boolean isPosition(String text) {

@@ -10,11 +10,13 @@ import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceBuilder;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
+import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.QueueMessage;
 import io.kringle.tasks.messages.ScheduleMessage;
+import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;
 import java.time.Duration;
@@ -55,6 +57,7 @@ public final class PartitionLeader implements ServiceState {
   private final ScheduleRunner schedules;
   private final TaskQueries queries;
   private final BulkJobs jobs;
+  private final ExpirySweep expiry;
 
   private final Alarm nextTick;
 
@@ -71,6 +74,7 @@ public final class PartitionLeader implements ServiceState {
     this.queries = new TaskQueries(partition, dispatcher, completer);
     this.schedules = new ScheduleRunner(partition, queries, completer);
     this.jobs = new BulkJobs(partition, completer, this::dispatch);
+    this.expiry = new ExpirySweep(partition);
     scheduleTick();
   }
 
@@ -117,8 +121,14 @@ public final class PartitionLeader implements ServiceState {
         .prefetch(PartitionState::prefetch, PartitionLeader::prefetchKeys)
         .describedAs(items -> new SuspendedPartition(items).describe())
         .keepOnDelete((items, recoveries) -> new SuspendedPartition(items).remainder())
-        .onRestore(
-            (key, item) -> Optional.of(item).filter(any -> PartitionKeys.isRestored(key, item)));
+        .onRestore(PartitionLeader::restored);
+  }
+
+  private static Optional<Message> restored(String key, Message item) {
+    return item instanceof TaskItem.SenderCursor sender
+        ? Optional.of(
+            new TaskItem.SenderCursor(sender.cursor().restored(), sender.task(), sender.expires()))
+        : Optional.of(item).filter(any -> PartitionKeys.isRestored(key, item));
   }
 
   private static Result<TaskMessage.TaskPage> page(List<TaskMessage.TaskInfo> tasks) {
@@ -151,7 +161,13 @@ public final class PartitionLeader implements ServiceState {
     return !isInUse()
         && partition.metadata().open() == 0
         && completer.dead().size() == 0
-        && partition.job().isDone();
+        && partition.job().isDone()
+        && !expiry.isRunning();
+  }
+
+  @Override
+  public void sweep() {
+    expiry.begin();
   }
 
   /** Any open task counts: its delay, back-off, expiry and age all go by the arc's clock. */
@@ -219,6 +235,7 @@ public final class PartitionLeader implements ServiceState {
         PartitionKeys.unique(task).ifPresent(items::item);
         Lanes.key(task).ifPresent(items::item);
       }
+      enqueue.positions().forEach(each -> items.item(PartitionKeys.sender(each.position())));
     } else if (request instanceof TaskMessage.FindTask find) {
       PartitionKeys.BY_ID.forEach(prefix -> items.item(prefix + find.id()));
     }

@@ -2,15 +2,18 @@ package io.kringle.tasks.protocol.partition;
 
 import static java.util.stream.Collectors.toCollection;
 
+import io.kringle.common.Deduplication;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.protocol.support.Partitions;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -30,24 +33,29 @@ final class RetentionQueue {
   private final ItemLoader loader;
   private final TasksConfig config;
 
+  /** How long a unique key outlasts its task. Isolated queues have no outside producers. */
+  private final long keyMillis;
+
   /** The oldest of the stored entries, or all of them, oldest first. */
   private Deque<Entry> entries = new ArrayDeque<>();
 
   /** The number of stored entries. */
   private int size;
 
-  /** The item that records a finished task, and the items that are removed with it. */
-  record Entry(String key, long at, List<String> dependents) {
+  /** The item that records a finished task, an item that is removed with it, and its unique key. */
+  record Entry(String key, long at, Optional<String> dependent, Optional<String> unique) {
     static Entry ofOutcome(String id, TaskItem.TaskOutcome outcome) {
-      List<String> dependents = new ArrayList<>(outcome.unique().stream().toList());
-      if (outcome.hasOutput()) {
-        dependents.add(PartitionKeys.OUTPUT + id);
-      }
-      return new Entry(PartitionKeys.OUTCOME + id, outcome.at(), List.copyOf(dependents));
+      Optional<String> output =
+          outcome.hasOutput() ? Optional.of(PartitionKeys.OUTPUT + id) : Optional.empty();
+      return new Entry(PartitionKeys.OUTCOME + id, outcome.at(), output, outcome.unique());
     }
 
     static Entry ofDead(String id, TaskItem.DeadMarker marker) {
-      return new Entry(PartitionKeys.DEAD + id, marker.at(), List.of(PartitionKeys.DEAD_TASK + id));
+      return new Entry(
+          PartitionKeys.DEAD + id,
+          marker.at(),
+          Optional.of(PartitionKeys.DEAD_TASK + id),
+          Optional.empty());
     }
   }
 
@@ -56,6 +64,11 @@ final class RetentionQueue {
       PartitionState partition, Class<T> type, String prefix, BiFunction<String, T, Entry> entry) {
     CollectionView items = partition.items;
     config = partition.config;
+    boolean isIsolated = !CollectionKind.of(partition.context.id()).equals(Partitions.KIND);
+    keyMillis =
+        isIsolated
+            ? 0
+            : Math.min(Deduplication.MIN_WINDOW.toMillis(), config.retention().toMillis());
     loader = partition.context.newLoader();
     stored =
         () ->
@@ -134,7 +147,18 @@ final class RetentionQueue {
         return;
       }
       draft.remove(oldest.key());
-      oldest.dependents().forEach(draft::remove);
+      oldest.dependent().ifPresent(draft::remove);
+      oldest.unique().ifPresent(key -> release(draft, key, oldest.at(), now));
+    }
+  }
+
+  /** A busy queue evicts an outcome within seconds, while its producer may still be retrying. */
+  private void release(CollectionView.WriteBatch draft, String unique, long finished, long now) {
+    long expires = finished + keyMillis;
+    if (expires <= now) {
+      draft.remove(unique);
+    } else {
+      draft.put(PartitionKeys.EXPIRING + unique, new TaskItem.KeyExpiry(expires));
     }
   }
 

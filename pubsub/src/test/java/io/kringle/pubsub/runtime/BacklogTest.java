@@ -1,0 +1,219 @@
+package io.kringle.pubsub.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.GroupOptions;
+import io.kringle.Kringle;
+import io.kringle.KringleTopics;
+import io.kringle.MissedMessages;
+import io.kringle.Retention;
+import io.kringle.SubscribeOptions;
+import io.kringle.TopicHandler;
+import io.kringle.TopicMessage;
+import io.kringle.testing.SimulatedRing;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A topic keeps a message until its consumers have it. */
+@Tag("integration")
+final class BacklogTest {
+  private static final String TOPIC = "orders";
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final SubscribeOptions DURABLE = SubscribeOptions.DEFAULT.durable("audit");
+
+  private final SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).seed(1).start();
+  private final Kringle client = ring.node(joinedClient());
+  private final KringleTopics topics = client.topics();
+
+  private int joinedClient() {
+    int number = ring.addClient();
+    get(ring.joined(number));
+    return number;
+  }
+
+  @AfterEach
+  void close() {
+    ring.close();
+  }
+
+  private <T> T get(CompletionStage<T> stage) {
+    return ring.get(stage, MINUTE);
+  }
+
+  private void publish(int count) {
+    IntStream.range(0, count)
+        .mapToObj(i -> topics.publish(TOPIC, new byte[36]))
+        .toList()
+        .forEach(this::get);
+  }
+
+  private static List<Long> numbers(long from, long to) {
+    return LongStream.rangeClosed(from, to).boxed().toList();
+  }
+
+  private static final class Recorder implements TopicHandler {
+    final List<Long> received = new ArrayList<>();
+    final List<MissedMessages> missed = new ArrayList<>();
+
+    @Override
+    public void received(TopicMessage message) {
+      received.add(message.sequence());
+    }
+
+    @Override
+    public void missed(MissedMessages gap) {
+      missed.add(gap);
+    }
+  }
+
+  /** Each message of {@link #publish} counts 100 bytes. */
+  private void limit(long backlogBytes, Retention.WhenFull policy) {
+    get(topics.setRetention(TOPIC, new Retention(2, 1_000, MINUTE, backlogBytes, policy)));
+  }
+
+  private void createGroup() {
+    get(get(topics.join(TOPIC, "billing", message -> {}, GroupOptions.DEFAULT)).leave());
+  }
+
+  private void createDurable() {
+    get(get(topics.subscribe(TOPIC, message -> {}, DURABLE)).cancel());
+  }
+
+  private long retained() {
+    return get(topics.describe(TOPIC)).orElseThrow().messages();
+  }
+
+  private String actions() {
+    return IntStream.range(0, 3)
+        .mapToObj(node -> get(ring.node(node).health()).actions())
+        .toList()
+        .toString();
+  }
+
+  @Test
+  void absentConsumersReceiveEverythingAfterAllServersHaveRestarted() {
+    limit(1 << 20, Retention.WhenFull.REJECT);
+    createGroup();
+    createDurable();
+    publish(2_000);
+    IntStream.range(0, 3).forEach(ring::crash);
+    IntStream.range(0, 3).forEach(ring::restart);
+    ring.run(Duration.ofMinutes(15));
+
+    Recorder member = new Recorder();
+    get(topics.join(TOPIC, "billing", member, GroupOptions.DEFAULT));
+    ring.run(MINUTE);
+    assertThat(member.received).containsExactlyInAnyOrderElementsOf(numbers(1, 2_000));
+    assertThat(retained()).as("the durable subscription still needs them").isEqualTo(2_000);
+
+    Recorder subscriber = new Recorder();
+    get(topics.subscribe(TOPIC, subscriber, DURABLE));
+    ring.run(MINUTE);
+    assertThat(subscriber.received).isEqualTo(numbers(1, 2_000));
+    assertThat(retained()).isZero();
+  }
+
+  @Test
+  void largeMessagesStayWholeInTheBacklogAndCountTowardsItsQuota() {
+    limit(5_000_000, Retention.WhenFull.REJECT);
+    createGroup();
+    get(topics.publish(TOPIC, new byte[2_000_000]));
+    get(topics.publish(TOPIC, new byte[2_000_001]));
+    assertThatThrownBy(() -> get(topics.publish(TOPIC, new byte[2_000_002])))
+        .hasMessageContaining("quota");
+    ring.run(Duration.ofMinutes(25));
+
+    List<Integer> sizes = new ArrayList<>();
+    get(
+        topics.join(
+            TOPIC,
+            "billing",
+            message -> sizes.add(message.payload().length),
+            GroupOptions.DEFAULT));
+    ring.run(MINUTE);
+
+    assertThat(sizes).containsExactly(2_000_000, 2_000_001);
+    assertThat(get(topics.publish(TOPIC, new byte[4_000_000])).sequence()).isEqualTo(3);
+  }
+
+  @Test
+  void publishAtTheQuotaNamesTheConsumerAndSucceedsOnceThatIsDeleted() {
+    limit(1_000, Retention.WhenFull.REJECT);
+    createGroup();
+    publish(6);
+    publish(4);
+    assertThat(actions()).contains("[topic-backlog]", "group billing");
+    assertThatThrownBy(() -> publish(1))
+        .hasMessageContainingAll("quota", "group billing", "topic forget");
+
+    assertThat(get(topics.deleteGroup(TOPIC, "billing"))).isTrue();
+
+    publish(20);
+    ring.run(Duration.ofSeconds(1));
+    assertThat(retained()).isEqualTo(2);
+    assertThat(actions()).doesNotContain("[topic-backlog]");
+  }
+
+  @Test
+  void groupWithMembersIsNotDeleted() {
+    get(topics.join(TOPIC, "billing", message -> {}, GroupOptions.DEFAULT));
+
+    assertThatThrownBy(() -> get(topics.deleteGroup(TOPIC, "billing")))
+        .hasMessageContaining("has members");
+  }
+
+  @Test
+  void recreatedConsumerHoldsItsBacklog() {
+    limit(1 << 20, Retention.WhenFull.REJECT);
+    createGroup();
+    get(topics.deleteGroup(TOPIC, "billing"));
+    createGroup();
+
+    publish(50);
+    ring.run(Duration.ofMinutes(25));
+
+    assertThat(retained()).isEqualTo(50);
+  }
+
+  @Test
+  void consumersOfATopicThatDropsAreToldWhatTheyMissed() {
+    limit(1_000, Retention.WhenFull.DROP_OLDEST);
+    createGroup();
+    createDurable();
+    publish(30);
+    Recorder member = new Recorder();
+    Recorder subscriber = new Recorder();
+
+    get(topics.join(TOPIC, "billing", member, GroupOptions.DEFAULT));
+    get(topics.subscribe(TOPIC, subscriber, DURABLE));
+    ring.run(Duration.ofSeconds(10));
+
+    for (Recorder each : List.of(member, subscriber)) {
+      assertThat(each.missed).containsExactly(new MissedMessages(TOPIC, 1, 20));
+      assertThat(each.received).containsExactlyInAnyOrderElementsOf(numbers(21, 30));
+    }
+  }
+
+  @Test
+  void deadLettersOutlastTheRetentionOfTheirTopic() {
+    get(topics.setRetention(topics.deadLetterTopic(TOPIC, "billing"), new Retention(1, 1, MINUTE)));
+    TopicHandler failing =
+        message -> {
+          throw new IllegalStateException("poison");
+        };
+    get(topics.join(TOPIC, "billing", failing, GroupOptions.DEFAULT.maxAttempts(1)));
+
+    publish(5);
+    ring.run(Duration.ofMinutes(3));
+
+    assertThat(get(topics.deadLetters(TOPIC, "billing", 0))).hasSize(5);
+  }
+}
