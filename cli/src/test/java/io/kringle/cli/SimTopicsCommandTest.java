@@ -49,6 +49,8 @@ class SimTopicsCommandTest {
             "group_handled",
             "group_handled_again",
             "group_dead_letters",
+            "group_missed",
+            "at_quota",
             "delivery_ms_p50",
             "delivery_ms_p99",
             "tree_depth_max",

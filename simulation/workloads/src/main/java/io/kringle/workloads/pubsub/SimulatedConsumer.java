@@ -3,6 +3,7 @@ package io.kringle.workloads.pubsub;
 import io.kringle.GroupMembership;
 import io.kringle.GroupOptions;
 import io.kringle.KringleException;
+import io.kringle.MissedMessages;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
@@ -18,8 +19,9 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Simulates a member of a consumer group that rejoins at a random node after it crashes or leaves.
- * It acknowledges immediately, later or never, and rejects some messages. Once the faults have
- * ended, it neither leaves nor drops acknowledgements.
+ * It acknowledges immediately, later or never, and rejects some messages. Sometimes it is stuck, or
+ * the whole group is absent. Once the faults have ended, it neither leaves nor drops
+ * acknowledgements.
  */
 final class SimulatedConsumer {
   private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(50);
@@ -33,6 +35,14 @@ final class SimulatedConsumer {
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   private static final int MAX_CONCURRENCY = 16;
+  private static final Duration MIN_ABSENCE = Duration.ofSeconds(3);
+  private static final Duration MAX_ABSENCE = Duration.ofSeconds(20);
+
+  /** So few that a stuck member alone makes no dead letter. */
+  private static final int STUCK_TIMEOUTS = 2;
+
+  private static final double ALL_LEAVE = 0.01;
+  private static final double GETS_STUCK = 0.01;
   private static final double LEAVES = 0.02;
   private static final double GIVES_BACK = 0.1;
   private static final double WORKS = 0.3;
@@ -67,11 +77,19 @@ final class SimulatedConsumer {
   }
 
   private void poll() {
+    SeededRandom random = context.random();
+    boolean mayFail = !context.haveFaultsEnded();
+    if (mayFail && random.chance(ALL_LEAVE)) {
+      group.absentUntil = context.now() + random.between(MIN_ABSENCE, MAX_ABSENCE).toNanos();
+    }
+    boolean isAbsent = mayFail && context.now() < group.absentUntil;
     if (present.filter(Session::isAlive).isPresent()) {
-      if (!context.haveFaultsEnded() && context.random().chance(LEAVES)) {
+      if (isAbsent || (mayFail && random.chance(LEAVES))) {
         present.get().leave();
+      } else if (mayFail && random.chance(GETS_STUCK)) {
+        present.get().stuckUntil = context.now() + STUCK_TIMEOUTS * options.ackTimeout().toNanos();
       }
-    } else {
+    } else if (!isAbsent) {
       present = context.anyCaller().map(Session::new);
       present.ifPresent(Session::begin);
     }
@@ -81,6 +99,7 @@ final class SimulatedConsumer {
   private final class Session implements TopicHandler {
     private final Application node;
     private Optional<GroupMembership> membership = Optional.empty();
+    private long stuckUntil;
     private boolean over;
 
     Session(Application node) {
@@ -109,6 +128,11 @@ final class SimulatedConsumer {
     }
 
     @Override
+    public void missed(MissedMessages gap) {
+      group.missed(gap);
+    }
+
+    @Override
     public void ended(KringleException reason) {
       over = true;
     }
@@ -128,6 +152,9 @@ final class SimulatedConsumer {
     public CompletionStage<?> accept(TopicMessage message) {
       received(message);
       CompletableFuture<Boolean> handled = new CompletableFuture<>();
+      if (!context.haveFaultsEnded() && context.now() < stuckUntil) {
+        return handled;
+      }
       Runnable acknowledge =
           () -> {
             group.acknowledged(message.text());

@@ -21,7 +21,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * Checks the messages that one simulated subscription receives until its node stops. The
  * subscription must receive every sequence number from its first, once and in order. It may miss
- * messages that are no longer retained, if it is notified.
+ * messages that are no longer retained, if it is notified; a durable one only if the topic is set
+ * to drop them.
  */
 final class SubscriptionChecker implements TopicHandler {
   private static final Duration MIN_WORK = Duration.ofMillis(1);
@@ -56,13 +57,18 @@ final class SubscriptionChecker implements TopicHandler {
     private final String topic;
     private final Optional<Integer> kept;
     private final boolean durable;
+    private final boolean isHeld;
     private long covered = -1;
 
+    /** When the subscription was first confirmed. */
+    private long since = Long.MAX_VALUE;
+
     /** Whether the ring was restored, which may take the position back. */
-    boolean isRestored;
+    private boolean isRestored;
 
     /** {@code kept} is the retention limit of the topic in messages, if it has a low one. */
-    Cursor(String topic, Optional<Integer> kept, boolean durable) {
+    Cursor(String topic, Optional<Integer> kept, boolean durable, boolean drops) {
+      this.isHeld = durable && !drops;
       this.topic = topic;
       this.kept = kept;
       this.durable = durable;
@@ -70,6 +76,12 @@ final class SubscriptionChecker implements TopicHandler {
 
     String topic() {
       return topic;
+    }
+
+    /** A backup from before the first confirmation has no hold for this subscriber. */
+    void restoredFrom(long backupNanos) {
+      isRestored = true;
+      since = since < backupNanos ? since : Long.MAX_VALUE;
     }
 
     boolean isDurable() {
@@ -114,6 +126,7 @@ final class SubscriptionChecker implements TopicHandler {
   void confirmed(TopicSubscription begun) {
     subscription = Optional.of(begun);
     confirmedAt = context.now();
+    place.since = Math.min(place.since, confirmedAt);
     first = begun.first();
     if (place.covered < 0 || (place.isRestored && place.covered >= first)) {
       place.covered = first - 1;
@@ -209,6 +222,13 @@ final class SubscriptionChecker implements TopicHandler {
       checker.lost(missed.count(), this + ", although the topic retains all messages");
     }
     lastMissed = missed.from() + missed.count() - 1;
+    if (place.isHeld) {
+      long from = Math.max(missed.from(), place.covered + 1);
+      checker.lost(
+          checker.count(
+              place.topic, place.since, (number, text) -> number >= from && number <= lastMissed),
+          this + ", although they were its backlog");
+    }
     got(missed.from(), lastMissed);
   }
 

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 
 /**
  * Records the publishes, deliveries and anycasts of a simulation, and checks the guarantees of
@@ -43,6 +43,10 @@ final class TopicsChecker {
           "messages that a consumer group acknowledged again after a redelivery");
   static final Figure DEAD_LETTERS =
       Figure.total("group_dead_letters", "messages that consumer groups gave up on (dead letters)");
+  static final Figure GROUP_MISSED =
+      Figure.total("group_missed", "messages that a topic was set to drop before a group got them");
+  static final Figure AT_QUOTA =
+      Figure.total("at_quota", "publishes rejected at the quota of a backlog");
   static final Figure DELIVERY_P50 =
       new Figure(
           "delivery_ms_p50",
@@ -72,6 +76,8 @@ final class TopicsChecker {
           HANDLED,
           HANDLED_AGAIN,
           DEAD_LETTERS,
+          GROUP_MISSED,
+          AT_QUOTA,
           DELIVERY_P50,
           DELIVERY_P99,
           MAX_DEPTH,
@@ -222,13 +228,17 @@ final class TopicsChecker {
     }
   }
 
-  /** Counts the messages published after {@code since} whose texts are not in the set. */
-  long unseen(String topic, long since, Set<String> seen) {
+  /** Counts the messages published after {@code since} whose number and text match. */
+  long count(String topic, long since, BiPredicate<Long, String> matches) {
     return topics.getOrDefault(topic, new TreeMap<>()).entrySet().stream()
-        .filter(each -> !seen.contains(each.getValue()))
+        .filter(each -> matches.test(each.getKey(), each.getValue()))
         .map(each -> publications.get(each.getValue()))
         .filter(publication -> publication != null && publication.at() > since)
         .count();
+  }
+
+  void missedByGroup(long count) {
+    context.count(GROUP_MISSED, count);
   }
 
   static final class Offered {

@@ -1,6 +1,7 @@
 package io.kringle.workloads.pubsub;
 
 import io.kringle.Retention;
+import io.kringle.Retention.WhenFull;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.node.config.StackConfig;
@@ -26,8 +27,9 @@ import java.util.stream.Stream;
 
 /**
  * Publishes, anycasts and broadcasts in a simulation, to subscribers and consumer groups that come
- * and go. Every second topic has a low retention limit, and each other topic has a group. At the
- * end, all must have caught up, and a new subscriber must receive exactly the retained messages.
+ * and go. Each topic has a group. Every second one has a low retention limit, and often a low quota
+ * for its backlog. At the end, all must have caught up, and a new subscriber must receive exactly
+ * the retained messages.
  */
 public final class TopicsDriver implements Driver {
   static final WorkloadOption SUBSCRIBERS =
@@ -62,6 +64,10 @@ public final class TopicsDriver implements Driver {
   private static final List<Integer> HISTORIES = List.of(1, 8, 256);
   private static final List<Integer> KEPT = List.of(1, 5, 50);
 
+  private static final List<Long> QUOTAS =
+      List.of(1_000L, 4_000L, Retention.DEFAULT.backlogBytes());
+  private static final double DROPS = 0.3;
+
   /** In every fourth seed, bursts go to topics with close ids, whose appends share requests. */
   private static final int DENSE_INTERVAL = 4;
 
@@ -71,7 +77,7 @@ public final class TopicsDriver implements Driver {
   private final RingContext context;
   private final SeededRandom random;
   private final TopicsConfig settings;
-  private final int kept;
+  private final Retention limited;
   private final TopicsChecker checker;
   private final BroadcastChecker broadcasts;
   private final List<String> topics;
@@ -88,8 +94,11 @@ public final class TopicsDriver implements Driver {
             : TopicsConfig.DEFAULT
                 .withFanOut(random.pick(FAN_OUTS))
                 .withHistory(random.pick(HISTORIES));
-    kept = random.pick(KEPT);
-    context.log(settings + "; a low retention limit keeps " + kept + " messages");
+    limited =
+        new Retention(random.pick(KEPT), Retention.DEFAULT.bytes(), Retention.DEFAULT.age())
+            .backlog(
+                random.pick(QUOTAS), random.chance(DROPS) ? WhenFull.DROP_OLDEST : WhenFull.REJECT);
+    context.log(settings + "; every second topic has " + limited);
     checker = new TopicsChecker(context);
     broadcasts = new BroadcastChecker(context);
     boolean isDense = !context.isLight() && context.config().seed() % DENSE_INTERVAL == 0;
@@ -124,15 +133,14 @@ public final class TopicsDriver implements Driver {
     if (!subscribers.isEmpty()) {
       return;
     }
-    Retention limited = new Retention(kept, Retention.DEFAULT.bytes(), Retention.DEFAULT.age());
+
     for (int topic = 0; topic < topics.size(); topic++) {
       String name = topics.get(topic);
       if (TopicsPublisher.isLimited(topic)) {
         context.insist(
             "the limit of " + name, node -> node.kringle().topics().setRetention(name, limited));
-      } else {
-        addGroup(name);
       }
+      addGroup(name, drops(topic));
     }
     for (int i = 0; i < (context.isLight() ? 2 : context.config().get(SUBSCRIBERS)); i++) {
       SubscribeOptions options =
@@ -145,11 +153,15 @@ public final class TopicsDriver implements Driver {
     }
   }
 
-  private void addGroup(String topic) {
+  private boolean drops(int topic) {
+    return TopicsPublisher.isLimited(topic) && limited.whenFull() == WhenFull.DROP_OLDEST;
+  }
+
+  private void addGroup(String topic, boolean drops) {
     boolean isPoisoned =
         !context.hasOperator() && context.config().faults().contains(FaultKind.POISON);
     ConsumerGroupChecker group =
-        new ConsumerGroupChecker(checker, topic, "sharers of " + topic, isPoisoned);
+        new ConsumerGroupChecker(checker, topic, "sharers of " + topic, isPoisoned, drops);
     groups.add(group);
     for (int i = 0; i < (context.isLight() ? 2 : 3); i++) {
       new SimulatedConsumer(context, checker, group).begin();
@@ -160,8 +172,9 @@ public final class TopicsDriver implements Driver {
     SubscriptionChecker.Cursor place =
         new SubscriptionChecker.Cursor(
             topics.get(topic),
-            Optional.of(kept).filter(any -> TopicsPublisher.isLimited(topic)),
-            options.durable().isPresent());
+            Optional.of(limited.items()).filter(any -> TopicsPublisher.isLimited(topic)),
+            options.durable().isPresent(),
+            drops(topic));
     TopicsSubscriber subscriber =
         new TopicsSubscriber(subscribers.size(), context, checker, place, options);
     context.log(subscriber.toString());
@@ -201,7 +214,7 @@ public final class TopicsDriver implements Driver {
 
   @Override
   public void ringDestroyed(long backupNanos) {
-    subscribers.forEach(TopicsSubscriber::ringDestroyed);
+    subscribers.forEach(each -> each.ringDestroyed(backupNanos));
     checker.restoredFrom(backupNanos);
   }
 
@@ -211,8 +224,10 @@ public final class TopicsDriver implements Driver {
     topics.forEach(
         topic ->
             context.insist(
-                "a publish on " + topic, node -> publisher.publish(node, checker.publish(topic))));
+                "a publish on " + topic,
+                node -> publisher.publish(node, checker.publish(topic), true)));
     context.complete(this::behind);
+    context.complete(this::stillHeld);
     int firstReader = subscribers.size();
     IntStream.range(0, topics.size())
         .forEach(topic -> addSubscriber(topic, SubscribeOptions.DEFAULT.from(new Start.Oldest())));
@@ -241,9 +256,29 @@ public final class TopicsDriver implements Driver {
         .map(each -> each + " has not received all messages");
   }
 
+  /** Describes a topic that keeps messages for consumers that have caught up, if there is one. */
+  private Optional<String> stillHeld(Application node) {
+    return IntStream.range(0, topics.size())
+        .filter(TopicsPublisher::isLimited)
+        .filter(
+            topic ->
+                context
+                    .ask(node, node.kringle().topics().describe(topics.get(topic)))
+                    .flatMap(status -> status)
+                    .filter(status -> status.firstSequence() >= firstKept(topic))
+                    .isEmpty())
+        .mapToObj(topic -> topics.get(topic) + " has not released its backlog")
+        .findFirst();
+  }
+
+  private long firstKept(int topic) {
+    return TopicsPublisher.isLimited(topic)
+        ? Math.max(1, checker.last(topics.get(topic)) + 1 - limited.items())
+        : 1;
+  }
+
   private void checkKept(int topic, TopicsSubscriber reader) {
-    long last = checker.last(topics.get(topic));
-    long wanted = TopicsPublisher.isLimited(topic) ? Math.max(1, last + 1 - kept) : 1;
+    long wanted = firstKept(topic);
     long first = reader.present().orElseThrow().first();
     checker.beyond(wanted - first, topics.get(topic));
     checker.lost(

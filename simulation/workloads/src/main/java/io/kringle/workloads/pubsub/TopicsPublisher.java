@@ -26,6 +26,7 @@ record TopicsPublisher(
   private static final double IS_IDEMPOTENT = 0.2;
   private static final double TO_SEVERAL = 0.2;
   private static final double AGAIN = 0.2;
+  private static final double WITHOUT_KEY = 0.4;
 
   /** The probability of a burst of publishes. */
   private static final double BURSTS = 0.05;
@@ -57,9 +58,9 @@ record TopicsPublisher(
   /** Publishes a message, and sometimes repeats it from another node with the same key. */
   private void publish(Application at, String topic) {
     Publication publication = checker.publish(topic);
-    var unused = publish(at, publication);
-    boolean isKept = !isLimited(topics.indexOf(topic));
-    if (isKept && context.random().chance(AGAIN)) {
+    boolean hasKey = !context.random().chance(WITHOUT_KEY);
+    var unused = publish(at, publication, hasKey);
+    if (hasKey && context.random().chance(AGAIN)) {
       context.after(
           context.random().between(MIN_AGAIN_DELAY, MAX_AGAIN_DELAY), () -> again(publication));
     }
@@ -71,27 +72,29 @@ record TopicsPublisher(
           .anyCaller()
           .ifPresent(
               at -> {
-                var unused = publish(at, publication);
+                var unused = publish(at, publication, true);
               });
     }
   }
 
-  KringleFuture<PublishResult> publish(Application at, Publication publication) {
+  KringleFuture<PublishResult> publish(Application at, Publication publication, boolean hasKey) {
     checker.tried(publication);
+    KringleTopics api = at.kringle().topics();
+    byte[] payload = Bytes.utf8(publication.text()).array();
+    Headers headers = DerivedHeaders.of(publication.text());
     KringleFuture<PublishResult> call =
-        at.kringle()
-            .topics()
-            .publishOnce(
-                publication.topic(),
-                publication.text(),
-                Bytes.utf8(publication.text()).array(),
-                DerivedHeaders.of(publication.text()));
+        hasKey
+            ? api.publishOnce(publication.topic(), publication.text(), payload, headers)
+            : api.publish(publication.topic(), payload, headers);
     context.follow(
         at,
         "a publish",
         call,
         result -> checker.acknowledged(publication, result.sequence()),
         failure -> {
+          context.count(
+              TopicsChecker.AT_QUOTA,
+              String.valueOf(failure.getMessage()).contains("at its quota") ? 1 : 0);
           if (isCertain(failure)) {
             checker.unpublished(publication);
           }

@@ -94,10 +94,10 @@ final class TopicsSubscriber {
   }
 
   /** Checks the subscriptions to a ring that is destroyed, and forgets them. */
-  void ringDestroyed() {
+  void ringDestroyed(long backupNanos) {
     check();
     spans.clear();
-    place.isRestored = true;
+    place.restoredFrom(backupNanos);
   }
 
   /** Returns whether the current subscription has caught up. */

@@ -5,6 +5,8 @@ import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.TreeMessage.MessageBatch;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
 import io.kringle.pubsub.messages.TreeMessage.ParentHeartbeat;
+import io.kringle.replication.Ledgers;
+import io.kringle.replication.ledgers.LedgerMessage.ChangeHold;
 import io.kringle.ring.Codec;
 import io.kringle.ring.ForwardingWorld;
 import io.kringle.ring.Id;
@@ -16,6 +18,7 @@ import io.kringle.sim.WorldFilter;
 import io.kringle.workloads.Forgery;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -150,5 +153,30 @@ final class PlantedTopicBugs {
         hop.request() ^ OTHER,
         hop.hops(),
         Bytes.of(codec.encode(another)));
+  }
+
+  /** A backlog not held: the topic is told to release each hold instead of placing it. */
+  static WorldFilter backlogNotHeld(Codec codec) {
+    return sending(
+        () ->
+            message -> {
+              if (message instanceof Hop hop
+                  && codec.decode(hop.body().array()) instanceof ChangeHold change) {
+                Ledgers.Hold hold = change.hold();
+                Ledgers.Hold released =
+                    new Ledgers.Hold(
+                        hold.holder(), hold.generation(), Optional.empty(), hold.epoch());
+                Bytes body = Bytes.of(codec.encode(new ChangeHold(change.name(), released)));
+                return new Hop(
+                    hop.sequence(),
+                    hop.kind(),
+                    hop.key(),
+                    hop.origin(),
+                    hop.request(),
+                    hop.hops(),
+                    body);
+              }
+              return message;
+            });
   }
 }

@@ -25,6 +25,7 @@ class PlantedTopicBugsTest {
     SEQUENCE_RESTARTED(1, "crash"),
     CONFIRMED_TOO_EARLY(1, "crash"),
     ACCEPTOR_NOT_REMEMBERED(1, ""),
+    BACKLOG_NOT_HELD(1, ""),
     ITEMS_FORGOTTEN_IN_A_MERGE(1, "drain");
 
     private final long first;
@@ -41,6 +42,7 @@ class PlantedTopicBugsTest {
         case SEQUENCE_RESTARTED -> PlantedTopicBugs.sequenceRestarted(codec);
         case CONFIRMED_TOO_EARLY -> PlantedTopicBugs.confirmedTooEarly();
         case ACCEPTOR_NOT_REMEMBERED -> PlantedTopicBugs.acceptorNotRemembered(codec);
+        case BACKLOG_NOT_HELD -> PlantedTopicBugs.backlogNotHeld(codec);
         case ITEMS_FORGOTTEN_IN_A_MERGE -> new ForgetfulMerge(codec, Forgotten.ITEMS);
       };
     }
@@ -49,7 +51,7 @@ class PlantedTopicBugsTest {
       return switch (this) {
         case GAP_CHECK_FORGOTTEN, SEQUENCE_RESTARTED ->
             outcome.measurements().count(TopicsChecker.DUPLICATED);
-        case CONFIRMED_TOO_EARLY, ITEMS_FORGOTTEN_IN_A_MERGE ->
+        case CONFIRMED_TOO_EARLY, BACKLOG_NOT_HELD, ITEMS_FORGOTTEN_IN_A_MERGE ->
             outcome.measurements().count(TopicsChecker.LOST);
         case ACCEPTOR_NOT_REMEMBERED -> outcome.measurements().count(TopicsChecker.HANDLED_TWICE);
       };
