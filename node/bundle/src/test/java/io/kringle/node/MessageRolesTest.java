@@ -17,6 +17,7 @@ import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.node.hosts.HostMessage;
 import io.kringle.peers.messages.ChannelMessage;
 import io.kringle.peers.protocol.Introduction;
+import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.replication.messages.ReplicationMessage;
@@ -41,6 +42,7 @@ class MessageRolesTest {
           ReplicationMessage.class,
           TreeMessage.class,
           RingWideMessage.class,
+          GroupMessage.Handled.class,
           LeaseMessage.Granted.class,
           BlobMessage.ReportNow.class,
           CacheMessage.CapacityRequest.class,

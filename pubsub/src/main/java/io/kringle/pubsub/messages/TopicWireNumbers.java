@@ -67,8 +67,8 @@ public final class TopicWireNumbers {
         .add(454, GroupMessage.FailureReason.class)
         .addCarried(464, ConsumerMessage.HoldState.class)
         .addCarried(465, GroupMessage.GapNotice.class)
-        .addCarried(466, TreeMessage.Crowded.class)
-        .addCarried(467, TreeMessage.NoRoom.class)
-        .addCarried(468, GroupMessage.Handled.class);
+        .add(466, TreeMessage.Crowded.class)
+        .add(467, TreeMessage.NoRoom.class)
+        .add(468, GroupMessage.Handled.class);
   }
 }

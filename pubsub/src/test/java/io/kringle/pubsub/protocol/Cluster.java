@@ -75,7 +75,7 @@ public final class Cluster {
   public final FakeLedgers.Shared ledgers = new FakeLedgers.Shared(this::closestTo);
 
   private Cluster(long seed, TopicsConfig config) {
-    this.simulation = new Simulation(seed, message -> codec.decode(codec.encode(message)));
+    this.simulation = new Simulation(seed, message -> codec.decodeSent(codec.encode(message)));
     this.random = new SplittableRandom(seed);
     this.config = config;
     this.collections = new FakeCollections.Shared(seed);

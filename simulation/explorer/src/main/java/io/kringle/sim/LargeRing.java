@@ -71,7 +71,7 @@ public final class LargeRing<N extends NodeUnderTest> {
   private Message inTransit(Message message) {
     observer.accept(message);
     return ++sent % SAMPLE_INTERVAL == 0 || members.size() <= MAX_FULLY_SERIALIZED
-        ? codec.decode(codec.encode(message))
+        ? codec.decodeSent(codec.encode(message))
         : message;
   }
 

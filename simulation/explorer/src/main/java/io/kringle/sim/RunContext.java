@@ -41,7 +41,7 @@ public class RunContext {
   public static Simulation newSimulation(long seed, Codec codec) {
     UnaryOperator<Message> wire =
         CheckLevel.isClose(seed)
-            ? message -> codec.decode(codec.encode(message))
+            ? message -> codec.decodeSent(codec.encode(message))
             : message -> message;
     return seed % FAST_NETWORK_INTERVAL == 0
         ? new Simulation(seed, (from, to) -> FAST_LATENCY_NANOS, wire)

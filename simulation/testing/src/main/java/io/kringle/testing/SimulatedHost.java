@@ -66,7 +66,7 @@ final class SimulatedHost {
 
   private Message throughBytes(Message message) {
     int length = codec.encodeToBuffer(message);
-    return codec.decode(codec.buffer(), 0, length);
+    return codec.decodeSent(codec.buffer(), 0, length);
   }
 
   /** Returns the configuration of a node whose own settings override those of all nodes. */

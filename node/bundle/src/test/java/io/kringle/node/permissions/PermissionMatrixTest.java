@@ -64,14 +64,14 @@ class PermissionMatrixTest {
       """;
 
   /**
-   * The messages that need a failure, a cancellation, a NAT, a large tree, a lasting watch, another
-   * client or a host.
+   * The messages that need a failure, a cancellation, a NAT, a large tree, a lasting watch, a busy
+   * consumer, another client or a host.
    */
   private static final String NOT_SENT_IN_THE_MATRIX =
       """
       Hop Suspected Connect PunchOffer PunchAnswer Adopt Refresh AskClient
       ProbeResponse Accepted Declined AddAll Subscribe Survey Heartbeat Cancel
-      Register HostResponse HostFailure
+      Register HostResponse HostFailure Handled
       """;
 
   private static final ApiCoverage COVERAGE = new ApiCoverage();

@@ -94,7 +94,7 @@ public final class ExploreRun {
   ExploreRun(RunConfig config) {
     this.config = config;
     Codec codec = new KryoCodec(OverlayNode.schema());
-    simulation = new Simulation(config.seed(), message -> codec.decode(codec.encode(message)));
+    simulation = new Simulation(config.seed(), message -> codec.decodeSent(codec.encode(message)));
     context = config.newContext(codec, simulation);
     random = context.random();
     nodes =

@@ -36,7 +36,7 @@ final class ScenarioRing {
   /** A ring without nodes. */
   ScenarioRing(long seed, ScenarioTrace trace) {
     this.trace = trace;
-    simulation = new Simulation(seed, message -> codec.decode(codec.encode(message)));
+    simulation = new Simulation(seed, message -> codec.decodeSent(codec.encode(message)));
   }
 
   Simulation simulation() {
