@@ -36,6 +36,8 @@ final class EventSubscriber implements TopicHandler {
   private final UnacknowledgedMessages unacknowledged;
   private final CompletableFuture<Void> stalled = new CompletableFuture<>();
 
+  private volatile boolean isNodeStopping;
+
   /** Whether the timeout of a message is running. Guarded by this. */
   private boolean isTiming;
 
@@ -58,6 +60,25 @@ final class EventSubscriber implements TopicHandler {
   /** Completes when the client of a group has stopped acknowledging. */
   CompletionStage<Void> stalled() {
     return stalled;
+  }
+
+  /** Ends the stream, for which no message is to blame. */
+  void nodeStops() {
+    isNodeStopping = true;
+    events.end();
+  }
+
+  /** Fails the message of a group that the client was handling, because it may have killed it. */
+  void disconnected() {
+    if (options.group().isPresent() && !isNodeStopping && !stalled.isDone()) {
+      unacknowledged
+          .oldest()
+          .ifPresent(
+              oldest ->
+                  oldest.completeExceptionally(
+                      new ClientFailureException(
+                          "the client disconnected without acknowledging the message")));
+    }
   }
 
   /** Returns the options for the group, which leaves the timeouts to this class if it has them. */

@@ -60,7 +60,7 @@ final class TopicStreams {
         Optional.of(request.path() + "/streams/" + key.id() + "/ack")
             .filter(path -> options.isAcknowledged());
     streams.open.put(key, subscriber);
-    slot.onShutdown(subscriber.events()::end);
+    slot.onShutdown(subscriber::nodeStops);
     Runnable release =
         () -> {
           streams.open.remove(key);
@@ -94,6 +94,7 @@ final class TopicStreams {
                     subscriber.events(),
                     () -> {
                       release.run();
+                      subscriber.disconnected();
                       stream.cancel().run();
                     }));
   }

@@ -167,6 +167,22 @@ class AcknowledgedStreamTest {
   }
 
   @Test
+  void messageThatItsClientDiesOnBecomesADeadLetterAlone()
+      throws IOException, InterruptedException {
+    String path = "/v1/topics/fatal?group=crew&max-attempts=1&retry-delay=1ms";
+    try (Stream doomed = new Stream(at(path))) {
+      publish("fatal", "one", "two");
+      assertThat(doomed.next()).isEqualTo("1 one");
+      assertThat(doomed.next()).isEqualTo("2 two");
+    }
+    try (Stream successor = new Stream(at(path));
+        Stream letters = new Stream(at("/v1/topics/dead-letters%2Fcrew%2Ffatal?from=oldest"))) {
+      assertThat(successor.next()).isEqualTo("2 two");
+      assertThat(letters.next()).isEqualTo("1 one");
+    }
+  }
+
+  @Test
   void unacknowledgedMessageGoesToAnotherGroupMember() throws IOException, InterruptedException {
     String path = "/v1/topics/jobs?group=crew&acknowledge&ack-timeout=1s";
     try (Stream first = new Stream(at(path))) {
