@@ -102,8 +102,8 @@ public interface KringleTopics {
    * @param payload at most {@link #MAX_MESSAGE_BYTES}
    * @return a stage that completes when a majority of the topic's replicas has stored the message.
    *     It fails with {@code UNAVAILABLE} if the message was not and will not be published, as when
-   *     the backlog stays at its {@linkplain Retention quota}, and with {@code OUTCOME_UNKNOWN} if
-   *     the message may have been published
+   *     the backlog is at its {@linkplain Retention quota}, and with {@code OUTCOME_UNKNOWN} if the
+   *     message may have been published
    */
   default KringleFuture<PublishResult> publish(String topic, byte[] payload) {
     return publish(topic, payload, Headers.NONE);

@@ -163,6 +163,19 @@ final class BacklogTest {
   }
 
   @Test
+  void publishesAtTheQuotaFailAtOnce() {
+    limit(1_000, Retention.WhenFull.REJECT);
+    createGroup();
+    publish(6);
+    publish(4);
+
+    var rejected = topics.publish(TOPIC, new byte[100]).toCompletableFuture();
+    ring.run(Duration.ofMillis(500));
+
+    assertThat(rejected).isCompletedExceptionally();
+  }
+
+  @Test
   void groupWithMembersIsNotDeleted() {
     get(topics.join(TOPIC, "billing", message -> {}, GroupOptions.DEFAULT));
 

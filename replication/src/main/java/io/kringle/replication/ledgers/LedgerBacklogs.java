@@ -97,7 +97,7 @@ final class LedgerBacklogs {
             + " that consumer catch up, delete it ('kringle topic forget'), or raise the quota or"
             + " drop the oldest messages ('kringle topic retain')";
     return Optional.of(
-        new ClientMessage.OutOfSpace(
+        new ClientMessage.QuotaReached(
             reason.formatted(
                 Names.abbreviate(backlog.ledger()),
                 limits.backlogBytes(),

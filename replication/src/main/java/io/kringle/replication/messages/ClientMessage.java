@@ -116,6 +116,7 @@ public interface ClientMessage extends Message {
           Busy,
           Locked,
           OutOfSpace,
+          QuotaReached,
           NoMajority,
           Restoring {}
 
@@ -214,6 +215,12 @@ public interface ClientMessage extends Message {
 
   /** Rejects a write without effect for lack of space; {@code message} names the limit. */
   record OutOfSpace(String message) implements MutationReply {}
+
+  /**
+   * Rejects an append without effect, because the backlog of its ledger is full. It is not retried:
+   * the caller's load shedding would take the wait for congestion, and reject other appends.
+   */
+  record QuotaReached(String message) implements MutationReply {}
 
   /** Rejects a request without effect, because a majority is down. */
   record NoMajority() implements MutationReply {}

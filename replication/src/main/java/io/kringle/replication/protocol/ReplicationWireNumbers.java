@@ -250,6 +250,7 @@ public final class ReplicationWireNumbers {
         .addCarried(564, LedgerItems.Receipt.class)
         .add(565, OutboxPosition.class)
         .add(566, OutboxPosition.Cursor.class)
-        .add(567, OutboxPosition.InBatch.class);
+        .add(567, OutboxPosition.InBatch.class)
+        .addCarried(568, ClientMessage.QuotaReached.class);
   }
 }

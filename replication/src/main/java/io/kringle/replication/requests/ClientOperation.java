@@ -210,6 +210,8 @@ public final class ClientOperation extends Deadline {
       backOff();
     } else if (reply instanceof ClientMessage.OutOfSpace outOfSpace) {
       refused(Failure.of(Failure.Kind.UNAVAILABLE, outOfSpace.message()));
+    } else if (reply instanceof ClientMessage.QuotaReached quota) {
+      fail(Failure.Kind.UNAVAILABLE, quota.message());
     } else if (reply instanceof ClientMessage.Blocked blocked) {
       onBlocked(blocked);
     } else if (reply instanceof ClientMessage.Rejection rejected) {
@@ -225,14 +227,18 @@ public final class ClientOperation extends Deadline {
   }
 
   private void rejected(ClientMessage.Rejection rejection) {
-    Failure.Kind kind = rejection.kind();
     if (rejection.isTransient()) {
-      refused(Failure.of(kind, rejection.reason()));
+      refused(Failure.of(rejection.kind(), rejection.reason()));
     } else {
-      boolean isInDoubt =
-          maybeAppended && (kind == Failure.Kind.UNAVAILABLE || kind == Failure.Kind.OVERLOADED);
-      finish(Result.failed(isInDoubt ? Failure.Kind.OUTCOME_UNKNOWN : kind, rejection.reason()));
+      fail(rejection.kind(), rejection.reason());
     }
+  }
+
+  /** Fails without a retry. An earlier attempt that got no reply may still take effect. */
+  private void fail(Failure.Kind kind, String reason) {
+    boolean isInDoubt =
+        maybeAppended && (kind == Failure.Kind.UNAVAILABLE || kind == Failure.Kind.OVERLOADED);
+    finish(Result.failed(isInDoubt ? Failure.Kind.OUTCOME_UNKNOWN : kind, reason));
   }
 
   private void refused(Failure reason) {
