@@ -200,17 +200,21 @@ class AcknowledgedStreamTest {
   @Test
   void unacknowledgedMessageIsRedeliveredAndThenDeadLettered()
       throws IOException, InterruptedException {
-    // The pause outlasts the way to the client, by which its time ends later than the group's.
-    String path =
-        "/v1/topics/poison?group=crew&acknowledge&ack-timeout=1500ms&max-attempts=2&retry-delay=1s";
-    try (Stream only = new Stream(at(path))) {
-      publish("poison", "bad");
-      assertThat(only.next()).isEqualTo("1 bad");
-      assertThat(only.next()).isEqualTo("1 bad");
+    String path = "/v1/topics/poison?group=crew&from=oldest&ack-timeout=1500ms&max-attempts=2";
+    publish("poison", "bad");
+    for (int attempt = 1; attempt <= 2; attempt++) {
+      try (Stream stuck = new Stream(at(path))) {
+        assertThat(stuck.next()).isEqualTo("1 bad");
+        assertThat(stuck.lines.lines())
+            .as("the rest of the stream")
+            .noneMatch(line -> line.startsWith("data:"));
+      }
+    }
+    try (Stream healthy = new Stream(at(path))) {
       Await.await()
           .until(() -> Await.join(node.topics().deadLetters("poison", "crew", 0)).size() == 1);
       publish("poison", "good");
-      assertThat(only.next()).isEqualTo("2 good");
+      assertThat(healthy.next()).isEqualTo("2 good");
     }
   }
 

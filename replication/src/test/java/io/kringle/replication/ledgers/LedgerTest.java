@@ -160,7 +160,8 @@ final class LedgerTest {
                     at.replication
                         .ledgers()
                         .append(
-                            ledger, Ledgers.NewItem.of(Bytes.utf8(payload), Optional.of(key)),
+                            ledger,
+                            Ledgers.NewItem.of(Bytes.utf8(payload), Optional.of(key)),
                             Cluster.TIMEOUT,
                             answer)))
         .sequence();
