@@ -3,6 +3,7 @@ package io.kringle.pubsub.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.GroupMembership;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleTopics;
@@ -15,6 +16,7 @@ import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -213,6 +215,37 @@ final class BacklogTest {
       assertThat(each.missed).containsExactly(new MissedMessages(TOPIC, 1, 20));
       assertThat(each.received).containsExactlyInAnyOrderElementsOf(numbers(21, 30));
     }
+  }
+
+  @Test
+  void droppedMessageThatAwaitedItsRedeliveryDoesNotHoldTheBacklog() {
+    limit(1_000, Retention.WhenFull.DROP_OLDEST);
+    TopicHandler failsSecond =
+        new TopicHandler() {
+          @Override
+          public void received(TopicMessage message) {}
+
+          @Override
+          public CompletionStage<?> accept(TopicMessage message) {
+            return message.sequence() == 1
+                ? new CompletableFuture<>()
+                : CompletableFuture.failedFuture(new IllegalStateException("on purpose"));
+          }
+        };
+    GroupMembership member = get(topics.join(TOPIC, "billing", failsSecond, GroupOptions.DEFAULT));
+    publish(2);
+    ring.run(Duration.ofSeconds(2));
+    get(member.leave());
+    ring.run(MINUTE);
+    for (int i = 0; i < 30; i++) {
+      publish(1);
+    }
+    ring.run(MINUTE);
+
+    get(topics.join(TOPIC, "billing", message -> {}, GroupOptions.DEFAULT));
+    ring.run(MINUTE);
+
+    assertThat(retained()).as("the messages are past their retention").isZero();
   }
 
   @Test

@@ -127,8 +127,12 @@ final class GroupProgress {
     return Collections.unmodifiableSortedMap(aside);
   }
 
-  /** Skips messages that the topic no longer retains. */
+  /**
+   * Skips messages that the topic no longer retains, including those that an earlier dispatcher had
+   * set aside.
+   */
   void skip(long from, long upTo) {
+    aside.subMap(from, true, upTo, true).clear();
     gaps.put(from, upTo);
     isDirty = true;
     advance();
