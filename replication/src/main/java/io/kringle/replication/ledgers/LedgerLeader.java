@@ -292,7 +292,8 @@ public final class LedgerLeader implements LeaderDuty {
     if (++additions % MEASURE_INTERVAL == 0) {
       account.touch();
     }
-    if (!operations.isEmpty()) {
+    // A rejection tells the caller that the whole batch had no effect.
+    if (!operations.isEmpty() && !replies.isSent()) {
       propose(add, found.get(), operations, payloads, named);
     }
   }
@@ -518,7 +519,7 @@ public final class LedgerLeader implements LeaderDuty {
   /**
    * Collects the results of a batch of appends. The caller gets one reply when every item has a
    * result, or the first rejection or drop alone. It then retries the whole batch, and the items
-   * that were appended keep their numbers.
+   * that were appended before a drop keep their numbers.
    */
   private static final class AppendReplies {
     private final List<ClientMessage.MutationReply> replies;
@@ -531,9 +532,13 @@ public final class LedgerLeader implements LeaderDuty {
       this.open = items;
     }
 
+    boolean isSent() {
+      return open == 0;
+    }
+
     /** Records the result of one item; ignored once the caller has its reply. */
     void take(int position, Reply reply) {
-      if (open == 0) {
+      if (isSent()) {
         return;
       }
       if (reply instanceof DataReply.Added || reply instanceof DataReply.NotNext) {

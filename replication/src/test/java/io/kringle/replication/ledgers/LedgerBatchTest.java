@@ -7,9 +7,9 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.LedgerName;
-import io.kringle.replication.Ledgers;
 import io.kringle.replication.Ledgers.Appended;
 import io.kringle.replication.Ledgers.Item;
+import io.kringle.replication.Ledgers.NewItem;
 import io.kringle.replication.Ledgers.Page;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.protocol.Cluster;
@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,23 +70,27 @@ final class LedgerBatchTest {
   /** Each is known by its text. */
   private List<Cluster.Answer<Appended>> begin(Cluster.Node at, List<String> texts) {
     keys.addAll(texts);
+    return begin(at, texts.stream().map(text -> NewItem.of(Bytes.utf8(text), Optional.of(text))));
+  }
+
+  private List<Cluster.Answer<Appended>> begin(Cluster.Node at, Stream<NewItem> items) {
+    List<NewItem> all = items.toList();
     List<Cluster.Answer<Appended>> answers = new ArrayList<>();
-    texts.forEach(text -> answers.add(new Cluster.Answer<>()));
+    all.forEach(item -> answers.add(new Cluster.Answer<>()));
     at.later(
         Duration.ZERO,
         () -> {
-          for (int i = 0; i < texts.size(); i++) {
-            String text = texts.get(i);
+          for (int i = 0; i < all.size(); i++) {
             at.replication
                 .ledgers()
-                .append(
-                    LEDGER_NAME,
-                    Ledgers.NewItem.of(Bytes.utf8(text), Optional.of(text)),
-                    Cluster.TIMEOUT,
-                    answers.get(i));
+                .append(LEDGER_NAME, all.get(i), Cluster.TIMEOUT, answers.get(i));
           }
         });
     return answers;
+  }
+
+  private static NewItem newItem(Optional<String> key) {
+    return NewItem.of(Bytes.utf8("item"), key);
   }
 
   private List<Long> numbers(List<Cluster.Answer<Appended>> answers) {
@@ -151,6 +156,21 @@ final class LedgerBatchTest {
     assertThat(appendAll(follower(), "a", "first", "b", "a")).containsExactly(2L, 1L, 3L, 2L);
     assertThat(appendAll(leader(), "b", "c")).containsExactly(3L, 4L);
     assertThat(read(leader(), 1).items()).containsExactly(item(2, "a"), item(3, "b"), item(4, "c"));
+  }
+
+  @Test
+  void rejectedBatchAppendsNoneOfItsItems() {
+    cluster.grow(6);
+    settle();
+    Cluster.Node stranger = cluster.node(5);
+    appendAll(stranger, "the leader is known");
+    numbers(begin(leader(), Stream.generate(() -> newItem(Optional.empty())).limit(2_000)));
+
+    // The leader rejects the item without a key at first, since its log position is too old.
+    var answers =
+        begin(stranger, Stream.of(newItem(Optional.empty()), newItem(Optional.of("key"))));
+
+    assertThat(numbers(answers)).containsExactly(2_003L, 2_004L);
   }
 
   @Test
