@@ -364,20 +364,20 @@ public final class GroupDispatcher implements RelaySubscriber {
       return;
     }
     gaps.send();
-    for (Pending message = pending.after(0);
+    for (Pending message = pending.unheldAfter(0);
         message != null;
-        message = pending.after(message.sequence)) {
+        message = pending.unheldAfter(message.sequence)) {
       if (!progress.isInWindow(message.sequence)) {
         return;
       }
-      if (message.holder == null && !message.isBusy && now - message.notBefore >= 0) {
+      if (!message.isBusy && now - message.notBefore >= 0) {
         Optional<Member> member = members.next(message.lastHolder);
         if (member.isEmpty()) {
           return;
         }
         dispatch(message, member.get());
       }
-      if (message.payload.isEmpty() && message.holder == null && message.failures == 0) {
+      if (message.payload.isEmpty() && !message.isHeld() && message.failures == 0) {
         // A first delivery waits for its payload, and later ones must not overtake it.
         return;
       }
@@ -417,9 +417,9 @@ public final class GroupDispatcher implements RelaySubscriber {
                   }));
       return;
     }
-    message.holder = member;
+
     member.unconfirmed.add(message.sequence);
-    member.inFlight.put(message.sequence, context.world().now());
+    pending.assign(message, member, context.world().now());
     context
         .routing()
         .ask(

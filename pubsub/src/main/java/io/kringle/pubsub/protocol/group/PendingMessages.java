@@ -28,6 +28,10 @@ final class PendingMessages {
   private final GroupMembers members;
   private final CachedPayloads payloads;
   private final TreeMap<Long, Pending> messages = new TreeMap<>();
+
+  /** Those that no member holds, so that dispatching need not pass the ones in flight. */
+  private final TreeMap<Long, Pending> unheld = new TreeMap<>();
+
   private int asideBytes;
 
   /** An unacknowledged message. */
@@ -51,7 +55,7 @@ final class PendingMessages {
     /** Whether the message is being read or dead-lettered. */
     boolean isBusy;
 
-    @Nullable Member holder;
+    private @Nullable Member holder;
 
     /** The member that last returned the message; another member is preferred. */
     @Nullable Member lastHolder;
@@ -67,6 +71,10 @@ final class PendingMessages {
         last = earlier.last();
       }
     }
+
+    boolean isHeld() {
+      return holder != null;
+    }
   }
 
   PendingMessages(GroupProgress progress, GroupMembers members, CachedPayloads payloads) {
@@ -75,8 +83,8 @@ final class PendingMessages {
     this.members = members;
   }
 
-  @Nullable Pending after(long sequence) {
-    Map.Entry<Long, Pending> next = messages.higherEntry(sequence);
+  @Nullable Pending unheldAfter(long sequence) {
+    Map.Entry<Long, Pending> next = unheld.higherEntry(sequence);
     return next == null ? null : next.getValue();
   }
 
@@ -91,6 +99,21 @@ final class PendingMessages {
 
   private void put(Pending message) {
     Optional.ofNullable(messages.put(message.sequence, message)).ifPresent(this::dropPayload);
+    setHolder(message, message.holder);
+  }
+
+  void assign(Pending message, Member member, long now) {
+    member.inFlight.put(message.sequence, now);
+    setHolder(message, member);
+  }
+
+  private void setHolder(Pending message, @Nullable Member holder) {
+    message.holder = holder;
+    if (holder == null) {
+      unheld.put(message.sequence, message);
+    } else {
+      unheld.remove(message.sequence);
+    }
   }
 
   void setPayload(Pending message, Bytes payload, long time) {
@@ -130,6 +153,7 @@ final class PendingMessages {
       if (message.holder != null) {
         message.holder.inFlight.remove(sequence);
       }
+      unheld.remove(sequence);
       asideBytes -= message.asideBytes;
       dropPayload(message);
       message.release.run();
@@ -147,7 +171,7 @@ final class PendingMessages {
     if (isFree && isOpen && members.holderOf(sequence) == null) {
       member.inFlight.put(sequence, now);
       if (message != null) {
-        message.holder = member;
+        setHolder(message, member);
       }
     }
   }
@@ -156,7 +180,7 @@ final class PendingMessages {
   Optional<Pending> revoke(long sequence, Member member) {
     Pending message = member.inFlight.remove(sequence) == null ? null : messages.get(sequence);
     if (message != null) {
-      message.holder = null;
+      setHolder(message, null);
       message.lastHolder = member;
     }
     return Optional.ofNullable(message);
@@ -179,6 +203,7 @@ final class PendingMessages {
   void clear() {
     messages.values().forEach(this::dropPayload);
     messages.clear();
+    unheld.clear();
     asideBytes = 0;
   }
 
@@ -188,6 +213,10 @@ final class PendingMessages {
       Invariant.holds(!progress.isDone(sequence), "a pending message is acknowledged", sequence);
       boolean isHeld = message.holder == null || message.holder.inFlight.containsKey(sequence);
       Invariant.holds(isHeld, "the member of a pending message does not hold it", sequence);
+      Invariant.holds(
+          message.isHeld() != unheld.containsKey(sequence),
+          "the list of unheld messages is wrong",
+          sequence);
     }
   }
 }
