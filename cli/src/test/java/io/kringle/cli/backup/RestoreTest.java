@@ -303,7 +303,7 @@ final class RestoreTest {
     SimulatedRing<Kringle> original = ring(1);
     useFeatures(original.node(0));
     original.run(Duration.ofSeconds(5));
-    Simulation simulation = new Simulation(2, message -> codec.decode(codec.encode(message)));
+    Simulation simulation = new Simulation(2, message -> codec.decodeSent(codec.encode(message)));
     simulation.onContained(fault -> assertThat(fault).hasMessageContaining("cannot be read"));
     SimulatedRing<Kringle> restored =
         SimulatedRing.builder().nodes(3).set("leases.recovery-delay", "5s").startIn(simulation);

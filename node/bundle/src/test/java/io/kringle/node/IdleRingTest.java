@@ -61,7 +61,7 @@ final class IdleRingTest {
       type += "(" + codec.decode(hop.body().array()).getClass().getSimpleName() + ")";
     }
     sent.merge(type, 1, Integer::sum);
-    return codec.decode(codec.encode(message));
+    return codec.decodeSent(codec.encode(message));
   }
 
   /** Puts a node together, and tells how it goes in: with seeds, or without into a new ring. */

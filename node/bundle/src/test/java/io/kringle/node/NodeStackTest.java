@@ -47,7 +47,7 @@ class NodeStackTest {
 
   private final Codec wire = new KryoCodec(Schemas.all());
   private final Simulation simulation =
-      new Simulation(42, message -> wire.decode(wire.encode(message)));
+      new Simulation(42, message -> wire.decodeSent(wire.encode(message)));
   private final List<Node> nodes = new ArrayList<>();
 
   /** One node with what outlives it. */

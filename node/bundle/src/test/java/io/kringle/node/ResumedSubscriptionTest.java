@@ -23,7 +23,7 @@ class ResumedSubscriptionTest {
 
   private final KryoCodec codec = new KryoCodec(Schemas.all());
   private final Simulation simulation =
-      new Simulation(1, message -> codec.decode(codec.encode(message)));
+      new Simulation(1, message -> codec.decodeSent(codec.encode(message)));
   private final List<KringleException.Kind> endings = new ArrayList<>();
 
   private final class Handler implements TopicHandler {

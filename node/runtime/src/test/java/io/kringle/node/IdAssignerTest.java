@@ -40,7 +40,7 @@ final class IdAssignerTest {
   private final Map<Id, NodeStack> members = new TreeMap<>();
   private UnaryOperator<Message> network = UnaryOperator.identity();
   private final Simulation simulation =
-      new Simulation(SEED, message -> codec.decode(codec.encode(network.apply(message))));
+      new Simulation(SEED, message -> codec.decodeSent(codec.encode(network.apply(message))));
   private int hosts;
 
   private Peer newcomer() {

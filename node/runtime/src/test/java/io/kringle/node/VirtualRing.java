@@ -37,7 +37,7 @@ public final class VirtualRing {
   private final Codec codec = new KryoCodec(Schemas.all());
 
   private final Simulation simulation =
-      new Simulation(1, message -> codec.decode(codec.encode(message)));
+      new Simulation(1, message -> codec.decodeSent(codec.encode(message)));
   private final List<Kringle> nodes = new ArrayList<>();
   private final List<VirtualProcess> processes = new ArrayList<>();
   private final NodeConfig config;

@@ -55,7 +55,7 @@ final class GuardedRing implements AutoCloseable {
   final List<Id> denials = new ArrayList<>();
 
   private final Simulation simulation =
-      new Simulation(1, message -> codec.decode(codec.encode(message)));
+      new Simulation(1, message -> codec.decodeSent(codec.encode(message)));
   private final Map<String, Disk> disks = new HashMap<>();
 
   GuardedRing() {
