@@ -65,8 +65,8 @@ public record Retention(int items, long bytes, Duration age, long backlogBytes, 
   /** The policy of a topic whose backlog has reached its quota. */
   public enum WhenFull {
     /**
-     * A publish waits for the consumers until its timeout. It then fails with {@code UNAVAILABLE},
-     * and names the consumer that is furthest behind.
+     * A publish fails at once with {@code UNAVAILABLE}, and names the consumer that is furthest
+     * behind.
      */
     REJECT,
     /**

@@ -48,7 +48,7 @@ public record OutboxPosition(Id sender, long version, List<Long> messages) {
     }
   }
 
-  /** What a receiver does with a message. */
+  /** The result of deduplicating a message at its receiver. */
   public enum Verdict {
     /** Takes it, and stores its {@link #cursor}. */
     NEW,

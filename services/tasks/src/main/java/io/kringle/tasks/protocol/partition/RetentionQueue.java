@@ -33,7 +33,9 @@ final class RetentionQueue {
   private final ItemLoader loader;
   private final TasksConfig config;
 
-  /** How long a unique key outlasts its task. Isolated queues have no outside producers. */
+  /**
+   * The retention time of a finished task's unique key. Isolated queues have no outside producers.
+   */
   private final long keyMillis;
 
   /** The oldest of the stored entries, or all of them, oldest first. */
