@@ -96,9 +96,11 @@ class TopicsRunTest {
                 return super.send(to, message);
               }
             };
-    assertThat(run(SeedSearch.hectic(4, "", 6, 10).with(counting)).violation()).isEmpty();
-    assertThat(bundles).hasValueGreaterThan(10);
-    assertThat(deliveries).hasValueGreaterThan(10);
+    for (long seed = 4; seed <= 20; seed += 4) {
+      assertThat(run(SeedSearch.hectic(seed, "", 6, 10).with(counting)).violation()).isEmpty();
+    }
+    assertThat(bundles).hasValueGreaterThan(50);
+    assertThat(deliveries).hasValueGreaterThan(50);
   }
 
   /** Seeds that once found a bug. Most are other runs by now, so only large tests run them all. */
