@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.kringle.AnycastOptions;
 import io.kringle.CallOptions;
+import io.kringle.GroupMembership;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
@@ -214,7 +215,10 @@ final class BlockingHandlersTest {
     Kringle node = start(Kringle.builder());
     List<Long> handled = new CopyOnWriteArrayList<>();
     GroupOptions hasty =
-        GroupOptions.DEFAULT.ackTimeout(Duration.ofSeconds(1)).retryDelay(Duration.ofMillis(100));
+        GroupOptions.DEFAULT
+            .parallelism(2)
+            .ackTimeout(Duration.ofSeconds(1))
+            .retryDelay(Duration.ofMillis(100));
     join(
         node.topics()
             .join(
@@ -230,6 +234,39 @@ final class BlockingHandlersTest {
     Await.await()
         .untilAsserted(
             () -> assertThat(join(node.metrics())).containsPattern("topics_delivered_total [3-9]"));
+
+    end.countDown();
+    join(node.topics().publish("work", "second"));
+
+    Await.await().until(() -> handled.contains(2L));
+    assertThat(handled).startsWith(1L, 2L);
+  }
+
+  @Test
+  void stuckGroupMemberLosesItsMessageAndResumesWithTheNext() {
+    Kringle node = start(Kringle.builder());
+    List<Long> handled = new CopyOnWriteArrayList<>();
+    GroupOptions hasty =
+        GroupOptions.DEFAULT.ackTimeout(Duration.ofSeconds(1)).retryDelay(Duration.ofMillis(100));
+    join(
+        node.topics()
+            .join(
+                "work",
+                "group",
+                message -> {
+                  handled.add(message.sequence());
+                  block();
+                },
+                hasty));
+    join(node.topics().publish("work", "first"));
+    await(begun);
+    List<Long> takenOver = new CopyOnWriteArrayList<>();
+    GroupMembership other =
+        join(
+            node.topics()
+                .join("work", "group", message -> takenOver.add(message.sequence()), hasty));
+    Await.await().until(() -> takenOver.contains(1L));
+    join(other.leave());
 
     end.countDown();
     join(node.topics().publish("work", "second"));
