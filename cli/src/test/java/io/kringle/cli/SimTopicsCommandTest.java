@@ -28,7 +28,10 @@ class SimTopicsCommandTest {
   @Test
   @Tag("long")
   void reportHasAllMetrics() throws JsonProcessingException {
-    assertThat(run("sim topics --seeds 1..2 --nodes 3 --seconds 5 --messages 100 --json"))
+    assertThat(
+            run(
+                "sim topics --seeds 1..2 --nodes 3 --seconds 5 --messages 100 --faults pause"
+                    + " --json"))
         .isEqualTo(Exit.DONE);
     JsonNode report = CommandJson.MAPPER.readTree(out.toString());
     List<String> names = new ArrayList<>();
