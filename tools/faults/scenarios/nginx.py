@@ -1,6 +1,7 @@
 """Every event stream delivers behind nginx with default settings, also after a minute of silence."""
 import contextlib
 import http.client
+import json
 import queue
 import subprocess
 import threading
@@ -60,24 +61,28 @@ class Stream:
         self.path = path
         self.limit = 10 * ring.slowdown
         self.events = queue.SimpleQueue()
+        self.ack_path = None
         threading.Thread(target=self.read, args=[ring.events(proxy, path)], daemon=True).start()
         self.expect(lambda event: True, 'sign of life')
 
     def read(self, events):
         with contextlib.suppress(Unavailable):
             for event in events:
+                if event.get('event') == 'subscribed':
+                    self.ack_path = json.loads(event['data']).get('acknowledge')
                 self.events.put(event)
 
     def expect(self, condition, what):
         deadline = time.monotonic() + self.limit
         while time.monotonic() < deadline:
             with contextlib.suppress(queue.Empty):
-                if condition(self.events.get(timeout=0.2)):
-                    return
+                event = self.events.get(timeout=0.2)
+                if condition(event):
+                    return event
         check(False, f'{self.path} delivered no {what} through nginx')
 
     def expect_data(self, text):
-        self.expect(lambda event: text in event.get('data', ''), f'event with "{text}"')
+        return self.expect(lambda event: text in event.get('data', ''), f'event with "{text}"')
 
 
 def call_service(ring, proxy, text):
@@ -110,7 +115,9 @@ def run(ring):
     def deliver(text):
         for stream, method, cause in streams:
             ring.call(method, cause, text, node=proxy)
-            stream.expect_data(text)
+            event = stream.expect_data(text)
+            if stream.ack_path:
+                ring.call('POST', f'{stream.ack_path}?message={event["id"]}', node=proxy)
         call_service(ring, proxy, text)
         service.expect_data(text)
         ask_entity(ring, proxy, text)
