@@ -205,7 +205,7 @@ public final class MembershipChanger implements Leadership.Placement {
           || node.isDeparting(learner)) {
         continue;
       }
-      boolean complete = progress.get().isCloseTo(replica.log.last());
+      boolean complete = hasCaughtUp(progress.get());
       if (complete && node.world.now() - progress.get().heardAt() < MAX_SILENCE) {
         return now.voters().stream().anyMatch(this::isMissing)
             ? removeVoter(now, this::isMissing)
@@ -216,6 +216,15 @@ public final class MembershipChanger implements Leadership.Placement {
       }
     }
     return false;
+  }
+
+  /**
+   * A learner must store the latest change, however small its lag. It may be a former member whose
+   * log ends before its removal, and would discard its replica if a lagging member reported that.
+   */
+  private boolean hasCaughtUp(MemberProgress learner) {
+    return learner.isCloseTo(replica.log.last())
+        && learner.match() >= replica.configurations.latestIndex();
   }
 
   /**

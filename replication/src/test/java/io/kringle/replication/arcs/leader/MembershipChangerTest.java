@@ -18,7 +18,9 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -41,6 +43,10 @@ final class MembershipChangerTest {
   private static final Duration STEP = Duration.ofMillis(10);
 
   private final List<String> changes = new ArrayList<>();
+
+  /** The last index that each member with a full disk has stored. */
+  private final Map<Peer, Long> storedUpTo = new HashMap<>();
+
   private ReplicaFixture here;
   private Leadership leadership;
 
@@ -96,6 +102,7 @@ final class MembershipChangerTest {
   }
 
   private void accept(Peer member, LogMessage.Append append) {
+    long last = append.previous() + append.entries().size();
     leadership.appended(
         member,
         new LogMessage.AppendReply(
@@ -103,7 +110,7 @@ final class MembershipChangerTest {
             append.generation(),
             append.term(),
             true,
-            append.previous() + append.entries().size(),
+            Math.min(last, storedUpTo.getOrDefault(member, last)),
             append.commit(),
             answersAreOld ? 0 : append.round(),
             true,
@@ -143,6 +150,23 @@ final class MembershipChangerTest {
     lead(OWN, List.of(SELF, BEFORE, UNSEEN), List.of(AFTER));
     pass(Duration.ofSeconds(5), BEFORE, AFTER);
     assertThat(changes).containsSequence("4 2 + 6", "4 2 6").doesNotContain("4 2 12 6");
+  }
+
+  /**
+   * Seed 10000133 of {@code sim services}: a former voter with a full disk was added again. Its log
+   * ended before its removal, so it discarded its replica when a lagging member reported that.
+   */
+  @Test
+  void promotesLearnerOnlyAfterItStoresTheEntryThatAddedIt() {
+    lead(OWN, List.of(SELF, BEFORE, NEXT), List.of());
+    passUntil(() -> here.replica.configuration().learns(AFTER), BEFORE, NEXT);
+    storedUpTo.put(AFTER, here.replica.configurations.latestIndex() - 1);
+    pass(Duration.ofSeconds(5), BEFORE, NEXT, AFTER);
+    assertThat(leadership.progress(AFTER).orElseThrow().match()).isPositive();
+    assertThat(changes).endsWith("4 2 8 + 6");
+    storedUpTo.clear();
+    pass(Duration.ofSeconds(5), BEFORE, NEXT, AFTER);
+    assertThat(changes).endsWith("4 2 8 + 6", "4 2 8 6", "4 2 6");
   }
 
   /** It goes just before the other votes, so that the living are a majority at each moment. */
