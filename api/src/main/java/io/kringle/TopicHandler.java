@@ -30,9 +30,21 @@ public interface TopicHandler {
   /**
    * Called when messages will not be delivered, because this subscriber was too slow or the topic
    * no longer retains them. For a subscriber, the call comes between the messages before and after
-   * the gap. Of a group, at least one member is called.
+   * the gap. Of a group, at least one member is called. If this method throws, a group or a durable
+   * subscription repeats the notice.
    */
   default void missed(MissedMessages messages) {}
+
+  /**
+   * Handles a notice of missed messages asynchronously. The offset of a group passes the gap only
+   * after the stage has succeeded, so the group may stop receiving messages until then. The offset
+   * of a durable subscription passes it when the next message is acknowledged. The default
+   * implementation calls {@link #missed}.
+   */
+  default CompletionStage<?> acceptMissed(MissedMessages messages) {
+    missed(messages);
+    return CompletableFuture.completedFuture(null);
+  }
 
   /**
    * Called when the subscription ends without being cancelled.

@@ -174,10 +174,11 @@ public interface TopicOperations {
     /**
      * Reports messages that the group will not receive.
      *
-     * @param told called once within a step, after which the group passes the messages
+     * @param handled called once within a step. After true, the group passes the messages; after
+     *     false, it repeats the notice
      */
-    default void missed(MissedMessages gap, Runnable told) {
-      told.run();
+    default void missed(MissedMessages gap, Consumer<Boolean> handled) {
+      handled.accept(true);
     }
 
     /** Reports that the group was deleted while this member was out of reach. */

@@ -13,6 +13,7 @@ import io.kringle.cli.support.Terminal;
 import io.kringle.pubsub.http.TopicJson;
 import io.kringle.pubsub.http.TopicPaths;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -109,7 +110,7 @@ public final class SubscribeCommand implements Callable<Integer> {
     }
     System.out.flush();
     lastId = event.id().isEmpty() ? lastId : Optional.of(event.id());
-    if (event.type().equals("message") || event.type().equals("binary")) {
+    if (Set.of("message", "binary", "missed").contains(event.type())) {
       acknowledger.printed(event.id());
     } else if (event.type().equals("ended")) {
       throw CommandFailure.failed(

@@ -19,7 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Forwards a topic's messages to an HTTP client as server-sent events. A message counts as handled
  * when the connection has sent it or, with acknowledgements, when the client has acknowledged it.
- * The buffer of the subscription therefore bounds the backlog of a slow client.
+ * The buffer of the subscription therefore bounds the backlog of a slow client. A notice of missed
+ * messages is acknowledged in the same way, with the number of the last one.
  *
  * <p>The node cannot see which message a member of a group is handling, so only the oldest
  * unacknowledged one can time out. If the client has acknowledged nothing in that time, it is stuck
@@ -123,13 +124,18 @@ final class EventSubscriber implements TopicHandler {
     if (!options.isAcknowledged()) {
       return put(event(message));
     }
-    return unacknowledged.pending(message.sequence()).orElseGet(() -> send(message));
+    long id = message.sequence();
+    return unacknowledged.pending(id).orElseGet(() -> send(id, event(message)));
   }
 
-  private CompletableFuture<Void> send(TopicMessage message) {
-    CompletableFuture<Void> acknowledged = unacknowledged.add(message.sequence());
+  /**
+   * A notice shares the acknowledgement of a message with its id that was dropped after sending.
+   */
+  private CompletableFuture<Void> send(long id, QueuedEvent event) {
+    CompletableFuture<Void> acknowledged =
+        unacknowledged.pending(id).orElseGet(() -> unacknowledged.add(id));
     if (!acknowledged.isDone()) {
-      put(event(message));
+      put(event);
       if (options.group().isPresent()) {
         timeOldest();
       }
@@ -169,9 +175,11 @@ final class EventSubscriber implements TopicHandler {
   }
 
   @Override
-  public void missed(MissedMessages gap) {
+  public CompletionStage<?> acceptMissed(MissedMessages gap) {
+    long id = gap.from() + gap.count() - 1;
     TopicJson.Missed json = new TopicJson.Missed(gap.count(), gap.from());
-    put(QueuedEvent.of(QueuedEvent.json(gap.from() + gap.count() - 1, "missed", json)));
+    QueuedEvent notice = QueuedEvent.of(QueuedEvent.json(id, "missed", json));
+    return options.isAcknowledged() ? send(id, notice) : put(notice);
   }
 
   @Override

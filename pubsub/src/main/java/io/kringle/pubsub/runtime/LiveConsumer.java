@@ -2,6 +2,7 @@ package io.kringle.pubsub.runtime;
 
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
+import io.kringle.MissedMessages;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.common.Result;
@@ -182,6 +183,25 @@ abstract class LiveConsumer {
                     (value, failure) ->
                         handled.accept(Optional.ofNullable(failure).map(ApiFailures::reason))),
         error -> handled.accept(Optional.of(ApiFailures.reason(error))));
+  }
+
+  /** Like {@link #handle}, for a notice of missed messages. A closed consumer ignores it. */
+  final void report(MissedMessages gap, Consumer<Optional<String>> handled) {
+    if (!closed) {
+      Handlers.call(
+          () ->
+              Handlers.stageOf(() -> handler.acceptMissed(gap).thenRun(() -> {}))
+                  .whenComplete((none, failure) -> reported(gap, failure, handled)),
+          error -> handled.accept(Optional.of(ApiFailures.reason(error))));
+    }
+  }
+
+  private void reported(
+      MissedMessages gap, @Nullable Throwable failure, Consumer<Optional<String>> handled) {
+    if (failure != null) {
+      topics.handlers().failed(name, "the notice of " + gap, failure);
+    }
+    handled.accept(Optional.ofNullable(failure).map(ApiFailures::reason));
   }
 
   // Justification: the result of the stage is never read.

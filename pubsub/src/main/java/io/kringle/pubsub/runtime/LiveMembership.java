@@ -91,17 +91,21 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
             if (failure.isEmpty()) {
               waiting.remove(sequence);
             }
-            calls.enter(
-                stack,
-                () -> {
-                  lastFailure = failure.orElse("");
-                  handled.accept(failure.isEmpty());
-                });
+            settle(failure, handled);
           };
 
       if (waiting.put(sequence, () -> handle(event, answer)) == null) {
         workers.execute(() -> run(sequence));
       }
+    }
+
+    private void settle(Optional<String> failure, Consumer<Boolean> handled) {
+      calls.enter(
+          stack,
+          () -> {
+            lastFailure = failure.orElse("");
+            handled.accept(failure.isEmpty());
+          });
     }
 
     @Override
@@ -140,17 +144,8 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
     }
 
     @Override
-    public void missed(MissedMessages gap, Runnable told) {
-      lane.execute(
-          () -> {
-            if (!isClosed()) {
-              try {
-                handler.missed(gap);
-              } finally {
-                calls.enter(stack, told);
-              }
-            }
-          });
+    public void missed(MissedMessages gap, Consumer<Boolean> handled) {
+      lane.execute(() -> report(gap, failure -> settle(failure, handled)));
     }
 
     @Override

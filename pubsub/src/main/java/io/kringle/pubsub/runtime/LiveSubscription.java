@@ -128,7 +128,8 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
         long end = some.from() + some.count();
         if (!tracker.isPast(end - 1)) {
           long from = tracker.skip(some.from(), end);
-          inOrder(retry -> report(new MissedMessages(topic, from, end - from)));
+          MissedMessages gap = new MissedMessages(topic, from, end - from);
+          inOrder(retry -> report(gap, failure -> failure.ifPresent(any -> retry.run())));
         }
       }
 
@@ -184,12 +185,6 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
                   }
                 }));
     return done;
-  }
-
-  private void report(MissedMessages gap) {
-    if (!isClosed()) {
-      handler.missed(gap);
-    }
   }
 
   /** Offers an anycast to the handler. The stage never fails. */

@@ -3,7 +3,11 @@ package io.kringle.pubsub.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kringle.GroupMembership;
+import io.kringle.GroupOptions;
 import io.kringle.Kringle;
+import io.kringle.Retention;
+import io.kringle.TopicStatus;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.testkit.Await;
 import java.io.BufferedReader;
@@ -15,6 +19,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -131,6 +137,38 @@ class AcknowledgedStreamTest {
       assertThat(stream.after()).isEqualTo("2");
       assertThat(stream.next()).isEqualTo("3 three");
     }
+  }
+
+  @Test
+  void groupRepeatsNoticeOfMissedMessagesUntilItIsAcknowledged()
+      throws IOException, InterruptedException {
+    String path = "/v1/topics/readings?group=g";
+    Retention keepsOne =
+        new Retention(1, 1_000, Duration.ofMinutes(1), 100, Retention.WhenFull.DROP_OLDEST);
+    Await.join(node.topics().setRetention("readings", keepsOne));
+    Await.join(
+        node.topics()
+            .join("readings", "g", message -> {}, GroupOptions.DEFAULT)
+            .thenCompose(GroupMembership::leave));
+    Await.await().until(() -> status("readings").subscribers() == 0);
+    publish("readings", "one", "two", "six");
+    Await.await().until(() -> status("readings").firstSequence() == 3);
+    String notice = "2 {\"missed\":2,\"from\":1}";
+    try (Stream stream = new Stream(at(path))) {
+      assertThat(List.of(stream.next(), stream.next())).containsOnly(notice, "3 six");
+      stream.untilThePlaceIsWritten();
+      assertThat(status("readings").groups().get(0).offset()).isZero();
+    }
+    try (Stream stream = new Stream(at(path))) {
+      assertThat(List.of(stream.next(), stream.next())).containsOnly(notice, "3 six");
+      assertThat(stream.acknowledge("message=2")).isEqualTo("{\"acknowledged\":1}");
+      assertThat(stream.acknowledge("message=3")).isEqualTo("{\"acknowledged\":1}");
+      Await.await().until(() -> status("readings").groups().get(0).offset() == 3);
+    }
+  }
+
+  private static TopicStatus status(String topic) {
+    return Await.join(node.topics().describe(topic)).orElseThrow();
   }
 
   @Test

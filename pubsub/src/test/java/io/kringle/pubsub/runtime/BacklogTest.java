@@ -64,6 +64,7 @@ final class BacklogTest {
   private static final class Recorder implements TopicHandler {
     final List<Long> received = new ArrayList<>();
     final List<MissedMessages> missed = new ArrayList<>();
+    int failingNotices;
 
     @Override
     public void received(TopicMessage message) {
@@ -72,6 +73,9 @@ final class BacklogTest {
 
     @Override
     public void missed(MissedMessages gap) {
+      if (failingNotices-- > 0) {
+        throw new IllegalStateException("the database is down");
+      }
       missed.add(gap);
     }
   }
@@ -213,6 +217,28 @@ final class BacklogTest {
 
     for (Recorder each : List.of(member, subscriber)) {
       assertThat(each.missed).containsExactly(new MissedMessages(TOPIC, 1, 20));
+      assertThat(each.received).containsExactlyInAnyOrderElementsOf(numbers(21, 30));
+    }
+  }
+
+  @Test
+  void noticeOfMissedMessagesIsRepeatedUntilItsHandlerSucceeds() {
+    limit(1_000, Retention.WhenFull.DROP_OLDEST);
+    createGroup();
+    createDurable();
+    publish(30);
+    Recorder member = new Recorder();
+    Recorder subscriber = new Recorder();
+    member.failingNotices = 2;
+    subscriber.failingNotices = 2;
+
+    get(topics.join(TOPIC, "billing", member, GroupOptions.DEFAULT));
+    get(topics.subscribe(TOPIC, subscriber, DURABLE));
+    ring.run(Duration.ofSeconds(10));
+
+    assertThat(List.of(member.missed, subscriber.missed))
+        .containsOnly(List.of(new MissedMessages(TOPIC, 1, 20)));
+    for (Recorder each : List.of(member, subscriber)) {
       assertThat(each.received).containsExactlyInAnyOrderElementsOf(numbers(21, 30));
     }
   }

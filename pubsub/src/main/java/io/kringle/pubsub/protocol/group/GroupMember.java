@@ -84,7 +84,7 @@ final class GroupMember implements Membership {
   private @Nullable MissedMessages toldGap;
 
   private @Nullable MissedMessages pendingGap;
-  private Runnable onTold = () -> {};
+  private Consumer<Boolean> onTold = isHandled -> {};
 
   /** The deletion of the group that this member has seen before its confirmation. */
   private long replaces = ConsumerMessage.NOBODY;
@@ -189,14 +189,11 @@ final class GroupMember implements Membership {
     return true;
   }
 
-  /** Tells the handler of a gap once, and then runs {@code told}; false if it cannot now. */
-  boolean onGap(MissedMessages gap, Runnable told) {
-    if (gap.equals(toldGap)) {
-      told.run();
-      return true;
-    }
-    if (isLeaving || (pendingGap != null && !gap.equals(pendingGap))) {
-      return false;
+  /** Tells the handler of a gap, unless it knows of it; {@code told} learns whether it does. */
+  void onGap(MissedMessages gap, Consumer<Boolean> told) {
+    if (gap.equals(toldGap) || isLeaving || (pendingGap != null && !gap.equals(pendingGap))) {
+      told.accept(gap.equals(toldGap));
+      return;
     }
     onTold = told;
     if (pendingGap == null) {
@@ -204,13 +201,12 @@ final class GroupMember implements Membership {
       confirm();
       context.later(() -> handler.missed(gap, this::told));
     }
-    return true;
   }
 
-  private void told() {
-    toldGap = pendingGap;
+  private void told(boolean isHandled) {
+    toldGap = isHandled ? pendingGap : toldGap;
     pendingGap = null;
-    onTold.run();
+    onTold.accept(isHandled);
   }
 
   /** Forgets the messages whose numbers the topic has used again. */
@@ -269,7 +265,7 @@ final class GroupMember implements Membership {
       context.counters().skipped++;
       handler.missed(
           new MissedMessages(name.topic(), message.sequence(), 1),
-          () -> settleIfValid(message.sequence(), epoch, true, ""));
+          isHandled -> settleIfValid(message.sequence(), epoch, isHandled, handler.lastFailure()));
     }
   }
 

@@ -105,10 +105,18 @@ public final class SharedGroups {
   private void onGap(GapNotice notice, Responder responder) {
     GroupMember member = members.get(notice.member());
     MissedMessages gap = new MissedMessages(notice.name().topic(), notice.from(), notice.count());
-    if (member == null
-        || !member.name().equals(notice.name())
-        || !member.onGap(gap, () -> responder.reply(new DeliverAck(notice.from())))) {
-      responder.fail(Failure.Kind.REFUSED, "the consumer group member cannot take the notice");
+    Consumer<Boolean> told =
+        isHandled -> {
+          if (isHandled) {
+            responder.reply(new DeliverAck(notice.from()));
+          } else {
+            responder.fail(Failure.Kind.REFUSED, "the member has not handled the notice");
+          }
+        };
+    if (member != null && member.name().equals(notice.name())) {
+      member.onGap(gap, told);
+    } else {
+      told.accept(false);
     }
   }
 
