@@ -13,7 +13,6 @@ import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.RemovedReplica;
-import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
@@ -69,7 +68,8 @@ public record ReplicaCreation(
               Optional.empty()));
     } else if (message instanceof ElectionMessage.RequestVote request) {
       checkThoseLedBy(from);
-      if (node.doubts.of(Arc.CIRCLE) != Integrity.INTACT) {
+      // A node that is intact in this range has only missed a split or merge, and will vote later.
+      if (node.doubts.of(request.range()) != Integrity.INTACT) {
         voteWithoutLog(from, request);
       }
     } else if (message instanceof MemberMessage.Leave && node.ring.leafSet().contains(from.id())) {

@@ -3,6 +3,7 @@ package io.kringle.replication.messages;
 import io.kringle.common.Ranges;
 import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.ring.Arc;
 import java.util.Optional;
 
 /** A message for electing a leader, or for detecting its failure. */
@@ -10,11 +11,13 @@ public sealed interface ElectionMessage extends ReplicationMessage {
   /**
    * Requests a vote (Ongaro, Ousterhout 2014, figure 2) or a pre-vote (Ongaro 2014, section 9.6).
    *
+   * @param range the ids of the arc, for a voter that has no replica of it
    * @param term the term that the candidate would lead
    * @param released whether the previous leader has sent TimeoutNow, and so released its lease
    */
   record RequestVote(
       long arc,
+      Arc range,
       long generation,
       long term,
       boolean pre,
@@ -32,7 +35,7 @@ public sealed interface ElectionMessage extends ReplicationMessage {
     @Override
     public RequestVote on(DiskState state) {
       return new RequestVote(
-          arc, generation, term, pre, lastIndex, lastTerm, Optional.of(state), released);
+          arc, range, generation, term, pre, lastIndex, lastTerm, Optional.of(state), released);
     }
   }
 

@@ -326,6 +326,7 @@ public final class Election {
             voter,
             new ElectionMessage.RequestVote(
                 replica.arc,
+                replica.range(),
                 replica.generation(),
                 term,
                 pre,

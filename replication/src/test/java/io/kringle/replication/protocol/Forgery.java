@@ -71,6 +71,7 @@ enum Forgery {
     ReplicationMessage of(RaftGroup group, Peer from) {
       return new ElectionMessage.RequestVote(
           group.replica.arc,
+          group.replica.range(),
           group.replica.generation() + 1,
           SenderVerificationTest.LAST_OF_LINEAGE,
           false,
@@ -85,6 +86,7 @@ enum Forgery {
     ReplicationMessage of(RaftGroup group, Peer from) {
       return new ElectionMessage.RequestVote(
           group.replica.arc,
+          group.replica.range(),
           group.replica.generation(),
           group.replica.term() + 1,
           false,

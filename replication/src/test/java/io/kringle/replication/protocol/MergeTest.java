@@ -6,6 +6,7 @@ import io.kringle.RecoveryConsent;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
@@ -90,6 +91,35 @@ final class MergeTest {
     expectFilled(cluster, 40);
 
     cluster.add();
+    awaitOneArcEach(cluster);
+    expectFilled(cluster, 40);
+  }
+
+  /** Each node stays in doubt about the ranges of which it has no replica. */
+  @Test
+  void reportsNoLossAfterNodesHaveLostPowerOneAtATime() {
+    Cluster cluster = new Cluster(1, SOON);
+    cluster.grow(6);
+    awaitOneArcEach(cluster);
+    fill(cluster, 40);
+    for (Cluster.Node node : cluster.all()) {
+      node.kill();
+      node.disk = node.disk.copy().reporting(Integrity.TRUNCATED);
+      node.restart();
+      cluster.run(Duration.ofSeconds(20));
+      assertThat(node.replication.diskProblem()).isEmpty();
+    }
+    // The followers hear of the merged arc from its candidate, before they hear of the commit.
+    cluster.lost =
+        message ->
+            message instanceof LogMessage.Append append
+                && cluster.leaders().stream().noneMatch(it -> it.replica.arc == append.arc());
+
+    cluster.node(2).leave();
+    cluster.run(() -> !cluster.node(2).up, SETTLING);
+    cluster.run(Duration.ofSeconds(30));
+
+    assertThat(cluster.leaders()).extracting(group -> group.replica.recoveries()).containsOnly(0);
     awaitOneArcEach(cluster);
     expectFilled(cluster, 40);
   }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.stored.Entry;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +36,7 @@ final class ElectionTest {
     inbox.received(
         candidate,
         new ElectionMessage.RequestVote(
-            ARC, 1, term, pre, lastIndex, lastTerm, Optional.empty(), false));
+            ARC, Arc.CIRCLE, 1, term, pre, lastIndex, lastTerm, Optional.empty(), false));
   }
 
   private void answer(Peer voter, boolean pre, long asked) {
@@ -280,7 +281,9 @@ final class ElectionTest {
     assertThat(requestsTo(B)).extracting(each -> each.released()).containsExactly(true);
     here.replica.lease.grant(A, 2, 100);
     inbox.received(
-        B, new ElectionMessage.RequestVote(ARC, 1, 3, false, 0, 0, Optional.empty(), true));
+        B,
+        new ElectionMessage.RequestVote(
+            ARC, Arc.CIRCLE, 1, 3, false, 0, 0, Optional.empty(), true));
     assertThat(votesFor(B)).containsExactly(true);
   }
 

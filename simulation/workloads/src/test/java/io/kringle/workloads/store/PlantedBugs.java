@@ -196,6 +196,7 @@ final class PlantedBugs {
                 message instanceof RequestVote request
                     ? new RequestVote(
                         request.arc(),
+                        request.range(),
                         request.generation(),
                         request.term(),
                         request.pre(),
