@@ -23,6 +23,7 @@ final class FloodHttpTest extends GatewayFixture {
   void aFloodReachesTheTopicWithItsDeadline() {
     List<Flood> heard = new CopyOnWriteArrayList<>();
     FloodMesh.of(node).subscribe(heard::add).await();
+    // Real time: the bounds enclose the call, however long it takes.
     long before = Instant.now().getEpochSecond();
 
     assertThat(flood("?ttl=1h", new byte[] {'h', 'i'}).statusCode()).isEqualTo(200);

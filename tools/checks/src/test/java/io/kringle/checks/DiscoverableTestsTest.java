@@ -19,8 +19,12 @@ final class DiscoverableTestsTest {
   /** The indentation, the kind of test, and everything up to the method's parameters. */
   private static final Pattern TEST =
       Pattern.compile(
-          "(?ms)^("
-              + " +)@(Test|ParameterizedTest|RepeatedTest|Property|Example)\\b.*?^\\1(\\w[^(]*)\\(");
+          "(?ms)^( +)@(Test|ParameterizedTest|RepeatedTest|TestFactory|Property|Example)\\b"
+              + ".*?^\\1(\\w[^(]*)\\(");
+
+  /** The tests of such a type run only if a class inherits them. */
+  private static final Pattern ABSTRACT =
+      Pattern.compile("(?m)^(public )?(abstract class|interface) ");
 
   private static final Pattern NESTED = Pattern.compile("@(Nested|Group)\\b");
 
@@ -34,7 +38,9 @@ final class DiscoverableTestsTest {
     }
 
     assertThat(ignored)
-        .as("make it a void instance method of a top-level or @Nested class; use jqwik's own @Tag")
+        .as(
+            "make it a void instance method of a concrete top-level or @Nested class; use jqwik's"
+                + " own @Tag")
         .isEmpty();
   }
 
@@ -44,6 +50,10 @@ final class DiscoverableTestsTest {
         "class A {\n  @Test\n  private void a() {}",
         "class A {\n  @Test\n  static void a() {}",
         "class A {\n  @Test\n  int a() {}",
+        "class A {\n  @TestFactory\n  static Stream<DynamicTest> a() {}",
+        "class A {\n  @TestFactory\n  void a() {}",
+        "abstract class A {\n  @Test\n  void a() {}",
+        "class A {\n\n  @Nested\n  private final class B {\n    @Test\n    void a() {}",
         "class A {\n\n  class B {\n    @Test\n    void a() {}",
         "class A {\n\n  @Nested\n  static class B {\n    @Test\n    void a() {}",
         "import org.junit.jupiter.api.Tag;\n\n  @Tag(\"long\")\n  @Property\n  void a() {}"
@@ -60,7 +70,8 @@ final class DiscoverableTestsTest {
       if (method.matches("(?s).*\\b(private|static) .*")
           || (isProperty
               ? hasJUnitTag(source, declaration(source, test.start(), test.end()))
-              : !method.contains("void "))
+              : method.contains("void ") == test.group(2).equals("TestFactory"))
+          || ABSTRACT.matcher(source).find()
           || !isInRunningClass(source, test.start(), test.group(1).length())) {
         ignored.add(method);
       }
@@ -84,7 +95,7 @@ final class DiscoverableTestsTest {
             .matcher(source.substring(0, test))
             .results()
             .reduce((earlier, later) -> later)
-            .filter(type -> !type.group().contains("static "))
+            .filter(type -> !type.group().matches(".*\\b(static|private|abstract) .*"))
             .filter(type -> NESTED.matcher(declaration(source, type.start(), type.end())).find())
             .isPresent();
   }

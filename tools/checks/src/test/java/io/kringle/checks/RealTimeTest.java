@@ -10,18 +10,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A test that asserts a real duration fails on a busy machine, and one that takes its seed from the
  * clock fails by chance. Only the nightly tests may do either.
  */
 final class RealTimeTest {
-  /** A bare {@code Instant.now()} is left out: tests use it to date certificates and tokens. */
+  /**
+   * A bare {@code Instant.now()} is left out: tests use it to date certificates and tokens. A
+   * timeout of less than 30 s counts as an assertion of a duration.
+   */
   private static final Pattern CLOCK =
       Pattern.compile(
           "(nanoTime|currentTimeMillis|CpuTime)\\(\\)|assertTimeout\\w*\\("
               + "|(Duration\\.between|isCloseTo)\\([^;]*Instant\\.now\\(\\)"
-              + "|Instant\\.now\\(\\)\\s*\\.(toEpochMilli|getNano)\\(");
+              + "|Instant\\.now\\(\\)\\s*\\.(toEpochMilli|getEpochSecond|getNano)\\("
+              + "|Instant\\.now\\(\\)(?s:.*)Duration\\.between\\(|@Timeout\\((value ="
+              + " )?([12]?\\d(\\)|, (?!unit = TimeUnit\\.(MINUTES|HOURS)))|\\w+, unit ="
+              + " \\S*MILLI)");
 
   private static final Pattern TEST =
       Pattern.compile("@(Test|ParameterizedTest|RepeatedTest|TestFactory|Property|Example)\\b");
@@ -52,6 +60,18 @@ final class RealTimeTest {
     assertThat(readers.stream().filter(code -> !code.contains(LONG) && !code.contains(REASON)))
         .as("reads the clock: add %s, or a comment '%s<why that is harmless>'", LONG, REASON)
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "new Random(Instant.now().getEpochSecond())",
+        "Instant ended = Instant.now();\nassertThat(Duration.between(began, ended))",
+        "@Timeout(1)",
+        "@Timeout(value = 500, unit = TimeUnit.MILLISECONDS)"
+      })
+  void findsADependencyOnTheClock(String code) {
+    assertThat(code).containsPattern(CLOCK);
   }
 
   private static boolean isChecked(Path file) {

@@ -102,6 +102,7 @@ final class TokenRoutesTest {
 
   @Test
   void aTokenDoesNotOutliveItsCreator() {
+    // Real time: it only dates the token.
     Instant end = Instant.ofEpochSecond(Instant.now().getEpochSecond()).plus(Duration.ofDays(1));
     callWithTokenUntil(end);
 
