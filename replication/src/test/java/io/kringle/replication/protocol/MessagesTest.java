@@ -28,6 +28,7 @@ import io.kringle.replication.service.collections.CollectionMessage;
 import io.kringle.replication.transactions.TransactionMessage;
 import io.kringle.replication.watches.HintMessage;
 import io.kringle.replication.watches.WatchMessage;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -79,6 +80,8 @@ final class MessagesTest {
           List.of(),
           Id.class,
           Id.ZERO,
+          Arc.class,
+          Arc.CIRCLE,
           ArcMarks.class,
           ArcMarks.NONE,
           Optional.class,
