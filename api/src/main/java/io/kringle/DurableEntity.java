@@ -14,8 +14,8 @@ import java.util.Objects;
  *
  * <p>Each entity is linearizable. A command takes effect once, even if its node dies, and its
  * reply, messages and timers happen if and only if its state was committed. The state is an entry
- * of the map {@link EntityType#mapName}. Fields that the state's class does not declare are
- * preserved.
+ * of the map {@link EntityType#mapName}. Fields that the state's class does not declare stay in
+ * that record, until {@link EntityEffect#replace} drops them.
  *
  * @param initialState the state of an entity that has stored none
  * @param <S> the state

@@ -12,6 +12,7 @@ import java.util.Optional;
  *
  * @param key the key of the entity
  * @param newState the state to store; empty to keep or delete it
+ * @param isReplaced whether the new state drops the stored fields that its class does not declare
  * @param isDeleted whether the state and the running timers are deleted
  * @param response the reply to the caller
  * @param messages to other entities, in order
@@ -27,6 +28,7 @@ import java.util.Optional;
 public record EntityEffect<S, C, R>(
     String key,
     Optional<S> newState,
+    boolean isReplaced,
     boolean isDeleted,
     Optional<R> response,
     List<Message<?>> messages,
@@ -107,6 +109,7 @@ public record EntityEffect<S, C, R>(
         key,
         Optional.empty(),
         false,
+        false,
         Optional.empty(),
         List.of(),
         List.of(),
@@ -115,11 +118,32 @@ public record EntityEffect<S, C, R>(
         Headers.NONE);
   }
 
-  /** Stores a new state of at most {@link EntityType#MAX_VALUE_BYTES}. */
+  /**
+   * Stores a new state of at most {@link EntityType#MAX_VALUE_BYTES}. The entity's record keeps the
+   * JSON fields that the state's class does not declare, unless this effect has deleted it.
+   */
   public EntityEffect<S, C, R> persist(S state) {
+    return store(state, isReplaced || isDeleted);
+  }
+
+  /** Like {@link #persist}, but drops the stored fields that the state's class does not declare. */
+  public EntityEffect<S, C, R> replace(S state) {
+    return store(state, true);
+  }
+
+  private EntityEffect<S, C, R> store(S state, boolean whole) {
     Objects.requireNonNull(state, "the state is null");
     return new EntityEffect<>(
-        key, Optional.of(state), false, response, messages, timers, tasks, publications, headers);
+        key,
+        Optional.of(state),
+        whole,
+        false,
+        response,
+        messages,
+        timers,
+        tasks,
+        publications,
+        headers);
   }
 
   /**
@@ -128,7 +152,16 @@ public record EntityEffect<S, C, R>(
    */
   public EntityEffect<S, C, R> delete() {
     return new EntityEffect<>(
-        key, Optional.empty(), true, response, messages, timers, tasks, publications, headers);
+        key,
+        Optional.empty(),
+        false,
+        true,
+        response,
+        messages,
+        timers,
+        tasks,
+        publications,
+        headers);
   }
 
   /** Replies to an {@link EntityRef#ask}. Without one, the reply is dropped. */
@@ -137,6 +170,7 @@ public record EntityEffect<S, C, R>(
     return new EntityEffect<>(
         key,
         newState,
+        isReplaced,
         isDeleted,
         Optional.of(reply),
         messages,
@@ -156,7 +190,7 @@ public record EntityEffect<S, C, R>(
     List<Message<?>> more = new ArrayList<>(messages);
     more.add(new Message<>(type, to, command));
     return new EntityEffect<>(
-        key, newState, isDeleted, response, more, timers, tasks, publications, headers);
+        key, newState, isReplaced, isDeleted, response, more, timers, tasks, publications, headers);
   }
 
   /**
@@ -189,7 +223,16 @@ public record EntityEffect<S, C, R>(
     List<Output<?>> more = new ArrayList<>(tasks);
     more.add(new Output<>(queue, type, task));
     return new EntityEffect<>(
-        key, newState, isDeleted, response, messages, timers, more, publications, headers);
+        key,
+        newState,
+        isReplaced,
+        isDeleted,
+        response,
+        messages,
+        timers,
+        more,
+        publications,
+        headers);
   }
 
   /**
@@ -203,7 +246,7 @@ public record EntityEffect<S, C, R>(
     List<Output<?>> more = new ArrayList<>(publications);
     more.add(new Output<>(topic, type, message));
     return new EntityEffect<>(
-        key, newState, isDeleted, response, messages, timers, tasks, more, headers);
+        key, newState, isReplaced, isDeleted, response, messages, timers, tasks, more, headers);
   }
 
   /**
@@ -212,13 +255,31 @@ public record EntityEffect<S, C, R>(
    */
   public EntityEffect<S, C, R> withHeaders(Headers newHeaders) {
     return new EntityEffect<>(
-        key, newState, isDeleted, response, messages, timers, tasks, publications, newHeaders);
+        key,
+        newState,
+        isReplaced,
+        isDeleted,
+        response,
+        messages,
+        timers,
+        tasks,
+        publications,
+        newHeaders);
   }
 
   private EntityEffect<S, C, R> with(Timer<C> timer) {
     List<Timer<C>> more = new ArrayList<>(timers);
     more.add(timer);
     return new EntityEffect<>(
-        key, newState, isDeleted, response, messages, more, tasks, publications, headers);
+        key,
+        newState,
+        isReplaced,
+        isDeleted,
+        response,
+        messages,
+        more,
+        tasks,
+        publications,
+        headers);
   }
 }

@@ -1,7 +1,6 @@
 package io.kringle;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
@@ -15,14 +14,16 @@ import java.util.Optional;
  *
  * <pre>{@code
  * com.fasterxml.jackson.databind.ObjectMapper mapper =
- *     new com.fasterxml.jackson.databind.ObjectMapper();
+ *     new com.fasterxml.jackson.databind.ObjectMapper()
+ *         .disable(com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
  * KringleBuilder builder = Kringle.builder().codec(JacksonCodec.of(mapper));
  * }</pre>
  *
- * <p>Unknown fields are always accepted, so that nodes with different versions of a class can work
- * together. If the mapper writes JSON, a node uses a copy of it that has all abilities of the
- * default codec: it reads sealed interfaces of records, writes times in ISO-8601 and empty values
- * as they are, preserves unknown fields, and refuses a value that would not read back equal.
+ * <p>Annotations and settings mean what they mean in Jackson. In particular, a plain {@code new
+ * ObjectMapper()} rejects unknown fields: disable {@code FAIL_ON_UNKNOWN_PROPERTIES} so that nodes
+ * with different versions of a class can work together. If the mapper writes JSON, a node adds one
+ * thing to a copy of it: a sealed interface of records gets a type id, without which it could not
+ * be read.
  */
 public final class JacksonCodec implements KringleCodec {
   private final ObjectMapper mapper;
@@ -55,10 +56,7 @@ public final class JacksonCodec implements KringleCodec {
 
   @Override
   public Object decode(byte[] bytes, Type type) throws IOException {
-    return mapper
-        .readerFor(mapper.constructType(type))
-        .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-        .readValue(bytes);
+    return mapper.readValue(bytes, mapper.constructType(type));
   }
 
   @Override

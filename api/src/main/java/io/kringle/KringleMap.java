@@ -21,9 +21,8 @@ import java.util.function.Function;
  *
  * <p>The key {@code 42} of the map {@code orders} is the key {@code orders/42} of the store, and
  * that whole key has at most 1 024 bytes. The node's {@link KringleCodec} converts the values. With
- * a JSON codec, a value reads back equal, including {@code java.time}, {@code Optional} and {@code
- * BigDecimal} components, or its write fails. Transient and ignored fields are not kept, nor is the
- * class of a value that is declared as {@code Object}.
+ * a JSON codec, a record holds what Jackson writes for the value. A write fails if the map's class
+ * would not read back, for example because a private field is never written.
  *
  * <p>Each method has the guarantees, limits, threads and failures of its namesake in {@link
  * KringleStore}. In addition, a value that cannot be encoded or decoded fails with {@code INVALID}.
@@ -149,11 +148,10 @@ public interface KringleMap<V> {
   }
 
   /**
-   * Atomically updates a value, like {@link KringleStore#update}. With a JSON codec, stored fields
-   * that the type does not declare are preserved, unless they would change how the new value reads,
-   * or the new value was itself read elsewhere and has its own. The update fails with {@code
-   * INVALID} if that value could not be read, or if it changes a stored field that the type reads
-   * but does not write.
+   * Atomically updates a value, like {@link KringleStore#update}. With a JSON codec, the record
+   * keeps the fields that the type does not declare, unless the function returns {@link
+   * Update#replace}. They are matched by path through objects and maps; in a list, only an
+   * unchanged element keeps them. A {@code put} drops them.
    *
    * @param change receives the current value, or empty if there is none. It may be called several
    *     times and may block

@@ -18,9 +18,8 @@ import java.util.function.Function;
  * Quote quote = quotes.call("ada", new Order("ada", 3), options).await();
  * }</pre>
  *
- * <p>Nodes may run different versions of a type. Unknown fields are preserved when the received
- * object is passed on as a request, response, task or message, and when a response has the same
- * class as its request. Missing fields are null or zero.
+ * <p>Nodes may run different versions of a type. A request or response contains only what its class
+ * declares. Unknown fields are ignored. Missing fields are null or zero.
  *
  * <p>Threading, failures and delivery guarantees are as described for {@link KringleServices}. In
  * addition, a call fails with {@code INVALID} if the handling node cannot deserialize the request,

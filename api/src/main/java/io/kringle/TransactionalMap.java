@@ -7,11 +7,9 @@ import java.util.function.Function;
 
 /**
  * A view of a {@link KringleMap} that reads and writes within a {@link Transaction}, whose rules
- * and limits apply. A value that was read keeps the fields that its class does not know, under
- * whichever key it is put, and so does a modified copy of it. An unrelated value inherits nothing
- * from the value that it replaces. If such fields exist and it is unclear which value a new one
- * continues, {@code put} fails the transaction with {@code INVALID}; {@link #update} is never
- * unclear.
+ * and limits apply. If the transaction has read a key, a {@code put} keeps the stored fields that
+ * the map's class does not declare, as {@link KringleMap#update} does. To replace such a record
+ * whole, delete it first, or return {@link Update#replace} from {@link #update}.
  *
  * @param <V> the type of the values
  */

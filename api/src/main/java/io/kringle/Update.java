@@ -27,6 +27,7 @@ import java.util.function.Function;
 public final class Update<T> {
   private final boolean writes;
   private final Optional<T> value;
+  private final boolean keepsUnknownFields;
 
   // For these two, an empty outer Optional keeps the current setting.
   private final Optional<Optional<Duration>> timeToLive;
@@ -35,37 +36,49 @@ public final class Update<T> {
   private Update(
       boolean writes,
       Optional<T> value,
+      boolean keepsUnknownFields,
       Optional<Optional<Duration>> timeToLive,
       Optional<Optional<String>> contentType) {
     this.writes = writes;
     this.value = value;
+    this.keepsUnknownFields = keepsUnknownFields;
     this.timeToLive = timeToLive;
     this.contentType = contentType;
   }
 
-  /** Returns the decision to write a value. */
+  /**
+   * Returns the decision to write a value. In a {@link KringleMap}, the record keeps the JSON
+   * fields that the map's class does not declare.
+   */
   public static <T> Update<T> set(T value) {
-    return new Update<>(true, Optional.of(value), Optional.empty(), Optional.empty());
+    return new Update<>(true, Optional.of(value), true, Optional.empty(), Optional.empty());
+  }
+
+  /** Like {@link #set}, but drops the stored JSON fields that the map's class does not declare. */
+  public static <T> Update<T> replace(T value) {
+    return new Update<>(true, Optional.of(value), false, Optional.empty(), Optional.empty());
   }
 
   /** Returns the decision to delete the value. Nothing is written if the key has no value. */
   public static <T> Update<T> delete() {
-    return new Update<>(true, Optional.empty(), Optional.empty(), Optional.empty());
+    return new Update<>(true, Optional.empty(), false, Optional.empty(), Optional.empty());
   }
 
   /** Returns the decision to write nothing. The {@code with} methods have no effect on it. */
   public static <T> Update<T> none() {
-    return new Update<>(false, Optional.empty(), Optional.empty(), Optional.empty());
+    return new Update<>(false, Optional.empty(), true, Optional.empty(), Optional.empty());
   }
 
   /** Returns a copy whose value expires after the given time, from 1 ms to 100 years. */
   public Update<T> withTimeToLive(Duration time) {
-    return new Update<>(writes, value, Optional.of(Optional.of(time)), contentType);
+    return new Update<>(
+        writes, value, keepsUnknownFields, Optional.of(Optional.of(time)), contentType);
   }
 
   /** Returns a copy whose value does not expire. */
   public Update<T> withoutExpiry() {
-    return new Update<>(writes, value, Optional.of(Optional.empty()), contentType);
+    return new Update<>(
+        writes, value, keepsUnknownFields, Optional.of(Optional.empty()), contentType);
   }
 
   /**
@@ -75,7 +88,7 @@ public final class Update<T> {
    *     {@code INVALID}
    */
   public Update<T> withContentType(Optional<String> type) {
-    return new Update<>(writes, value, timeToLive, Optional.of(type));
+    return new Update<>(writes, value, keepsUnknownFields, timeToLive, Optional.of(type));
   }
 
   /** Returns the same decision with a converted value. */
@@ -83,6 +96,7 @@ public final class Update<T> {
     return new Update<>(
         writes,
         value.flatMap(each -> Optional.of(conversion.apply(each))),
+        keepsUnknownFields,
         timeToLive,
         contentType);
   }
@@ -95,6 +109,11 @@ public final class Update<T> {
   /** Returns the value to write; empty for {@link #delete} and {@link #none}. */
   public Optional<T> value() {
     return value;
+  }
+
+  /** Returns false for {@link #replace} and {@link #delete}, and true otherwise. */
+  public boolean keepsUnknownFields() {
+    return keepsUnknownFields;
   }
 
   /** Returns whether the current expiry stays in force. */

@@ -3,7 +3,9 @@ package io.kringle;
 import static io.kringle.Bounds.assertRefused;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -38,9 +40,13 @@ final class JacksonCodecTest {
   }
 
   @Test
-  void unknownFieldsAreIgnored() throws IOException {
-    assertThat(codec.decode("{\"name\":\"a\",\"age\":1}".getBytes(UTF_8), Named.class))
-        .isEqualTo(new Named("a"));
+  void theMapperDecidesAboutUnknownFields() throws IOException {
+    byte[] json = "{\"name\":\"a\",\"age\":1}".getBytes(UTF_8);
+    ObjectMapper lenient =
+        new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    assertThat(JacksonCodec.of(lenient).decode(json, Named.class)).isEqualTo(new Named("a"));
+    assertThatThrownBy(() -> codec.decode(json, Named.class)).hasMessageContaining("age");
   }
 
   @Test

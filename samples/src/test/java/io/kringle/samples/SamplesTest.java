@@ -92,7 +92,8 @@ class SamplesTest {
   void mapsAndCountersSamplePrintsExpectedOutput() throws Exception {
     List<String> lines = linesOf(MapsAndCounters::main);
 
-    assertThat(lines).containsExactly("Cart[item=kringle, quantity=3]", "true", "true", "1");
+    assertThat(lines)
+        .containsExactly("Cart[item=kringle, quantity=3]", "true", "true", "1", "{age=36}");
   }
 
   @Test

@@ -56,7 +56,7 @@ public final class KringleCacheAutoConfiguration {
         node.caches(),
         node.clock(),
         Optional.ofNullable(mapper.getIfUnique())
-            .map(DefaultMapper::adopt)
+            .map(DefaultMapper::lossless)
             .orElseGet(DefaultMapper::create),
         properties.forApplication(
             environment.getProperty("spring.application.name"),

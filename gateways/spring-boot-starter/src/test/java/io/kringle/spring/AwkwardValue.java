@@ -14,12 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 
 /**
  * A value that JSON handles badly by default, and what a reader must get.
  *
- * @param expected empty if the value must be refused when it is written
+ * @param expected empty if its class must be refused
  */
 @SuppressWarnings("UnusedVariable") // Justification: fields without a getter are the subject.
 record AwkwardValue<T>(String name, Class<T> type, T value, Optional<Object> expected) {
@@ -43,31 +42,9 @@ record AwkwardValue<T>(String name, Class<T> type, T value, Optional<Object> exp
     }
   }
 
-  /** Its failures have no getter, and its setter rejects what {@link #overdrawn} produces. */
   static final class Account {
-    private int failures;
-    private long balance;
-
-    public long getBalance() {
-      return balance;
-    }
-
-    public void setBalance(long balance) {
-      if (balance < 0) {
-        throw new IllegalArgumentException("negative");
-      }
-      this.balance = balance;
-    }
-
-    Account failed() {
-      failures++;
-      return this;
-    }
-
-    Account overdrawn() {
-      balance = -1;
-      return this;
-    }
+    private int failures = 1;
+    public long balance;
   }
 
   sealed interface Command {}
@@ -100,25 +77,12 @@ record AwkwardValue<T>(String name, Class<T> type, T value, Optional<Object> exp
     }
   }
 
-  static final class Masked {
-    private String card = "1234";
-
-    public String getCard() {
-      return "****";
-    }
-  }
-
   static final class Retries {
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public Integer maximum = 3;
   }
 
   record ByRecord(Map<Add, Integer> counts) {}
-
-  record Box<C>(C content) {}
-
-  @SuppressWarnings("rawtypes") // Justification: the missing type argument is the test's subject.
-  record RawBox(Box box) {}
 
   interface Discount {}
 
@@ -136,7 +100,6 @@ record AwkwardValue<T>(String name, Class<T> type, T value, Optional<Object> exp
     return List.of(
         kept("computed-getter", new Basket(List.of("bun", "tea"))),
         kept("no-equals", shelf),
-        kept("hidden-field-at-default", new Account()),
         new AwkwardValue<>("sealed", Command.class, new Add("bun"), Optional.of(new Add("bun"))),
         kept("nested-sealed", new Batch(List.of(new Checkout()), List.of(), Optional.empty())),
         kept("exact", new Exact(new BigDecimal("1.50"), due, Double.NaN, Map.of("🥨", ""))),
@@ -159,29 +122,12 @@ record AwkwardValue<T>(String name, Class<T> type, T value, Optional<Object> exp
                 json.objectNode().put("n", 1),
                 List.of("a"))),
         changed("ignored-field", new Login("ada", "secret"), new Login("ada", null)),
-        refused("hidden-field", new Account().failed()),
-        refused("rejected-by-setter", new Account().overdrawn()),
-        refused("subclass", new Kennel(List.of(new Animal(), new Dog()))),
+        changed("subclass", new Kennel(List.of(new Dog())), new Kennel(List.of(new Animal()))),
+        changed("null-with-default", unlimited, new Retries()),
+        refused("hidden-field", new Account()),
         refused("changed-by-constructor", new Prefixed("1")),
-        refused("changed-by-getter", new Masked()),
-        refused("null-with-default", unlimited),
         refused("record-as-key", new ByRecord(Map.of(new Add("bun"), 1))),
-        refused("raw-generic", new RawBox(new Box<>(new Add("bun")))),
         refused("open-interface", new Offer(new Percent(5))));
-  }
-
-  /** Returns a value that is accepted, for those classes of refused values that have one. */
-  static <T> Optional<T> harmless(Class<T> type) {
-    return Stream.of(
-            new Account(),
-            new Kennel(List.of()),
-            new Retries(),
-            new ByRecord(Map.of()),
-            new RawBox(null),
-            new Offer(null))
-        .filter(type::isInstance)
-        .map(type::cast)
-        .findFirst();
   }
 
   private static AwkwardValue<?> kept(String name, Object value) {

@@ -2,8 +2,11 @@ package io.kringle.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import io.kringle.Kringle;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testkit.Await;
@@ -42,7 +45,7 @@ import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.http.converter.json.Jackson2ObjectMapperBuilder;
 import org.springframework.util.ClassUtils;
 
-/** On every path of the API, a value reads back equal or is refused when it is written. */
+/** On every path of the API, a value reads back as Jackson reads it, or its class is refused. */
 @Tag("long")
 final class AwkwardValuesTest {
   /** The generic methods that serialize nothing, or only what a {@link TypedPath} does. */
@@ -66,13 +69,16 @@ final class AwkwardValuesTest {
   @EnableCaching
   @AutoConfigurationPackage
   static class WebApplication {
-    /** Built as Spring Boot does, with settings that are common for a web layer. */
+    /** Built as Spring Boot does, with the settings under which the values read as by default. */
     @Bean
     ObjectMapper mapper() {
       return Jackson2ObjectMapperBuilder.json()
-          .serializationInclusion(JsonInclude.Include.NON_EMPTY)
-          .simpleDateFormat("yyyy-MM-dd")
-          .timeZone("Asia/Tokyo")
+          .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+          .featuresToEnable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+          .featuresToDisable(
+              SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
+              DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE,
+              MapperFeature.USE_GETTERS_AS_SETTERS)
           .build();
     }
   }

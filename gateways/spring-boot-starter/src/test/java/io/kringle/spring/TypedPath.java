@@ -31,6 +31,7 @@ enum TypedPath {
   MAP_PUT("KringleStore.map", "KringleMap.put"),
   MAP_PUT_ALL("KringleMap.putAll"),
   MAP_UPDATE("KringleMap.update", "Update.set"),
+  MAP_REPLACE("Update.replace"),
   TRANSACTION_PUT("Transaction.map", "TransactionalMap.put"),
   TRANSACTION_UPDATE("TransactionalMap.update"),
   CACHE_PUT("KringleCaches.cache", "KringleCache.put"),
@@ -39,6 +40,7 @@ enum TypedPath {
   CACHE_LOAD_ASYNC("KringleCache.getAsync"),
   ENTITY_INITIAL_STATE("DurableEntity.of", "KringleEntities.register", "KringleEntities.of"),
   ENTITY_STATE("EntityEffect.persist"),
+  ENTITY_REPLACE("EntityEffect.replace"),
   ENTITY_ASK("EntityType.of", "EntityRef.ask"),
   ENTITY_TELL("EntityRef.tell"),
   ENTITY_REPLY("EntityEffect.reply"),
@@ -119,6 +121,7 @@ enum TypedPath {
         case MAP_PUT -> map().put(KEY, value);
         case MAP_PUT_ALL -> map().putAll(Map.of(KEY, value));
         case MAP_UPDATE -> map().update(KEY, old -> Update.set(value));
+        case MAP_REPLACE -> map().update(KEY, old -> Update.replace(value));
         case TRANSACTION_PUT -> node.store().transact(tx -> tx.map(map()).put(KEY, value));
         case TRANSACTION_UPDATE ->
             node.store().transact(tx -> tx.map(map()).update(KEY, old -> Update.set(value)));
@@ -128,7 +131,7 @@ enum TypedPath {
         case CACHE_LOAD_ASYNC ->
             cache().getAsync(KEY, key -> CompletableFuture.completedFuture(value));
         case ENTITY_INITIAL_STATE -> initialState();
-        case ENTITY_STATE -> state();
+        case ENTITY_STATE, ENTITY_REPLACE -> state(path == ENTITY_REPLACE);
         case ENTITY_ASK -> receiver().ask(value, PATIENT);
         case ENTITY_TELL -> receiver().tell(value, PATIENT);
         case ENTITY_REPLY -> reply();
@@ -179,21 +182,17 @@ enum TypedPath {
           .ask("", PATIENT);
     }
 
-    private CompletionStage<?> state() {
+    private CompletionStage<?> state(boolean replaces) {
       EntityRef<String, Boolean> ref =
           entity(
               triggered(),
               type,
-              harmless(),
+              value,
               (state, command, effect) ->
                   command.isEmpty()
-                      ? effect.persist(value).reply(true)
+                      ? (replaces ? effect.replace(value) : effect.persist(value)).reply(true)
                       : effect.reply(received.complete(state)));
       return ref.ask("", PATIENT).thenAccept(stored -> ref.ask("read", PATIENT));
-    }
-
-    private T harmless() {
-      return AwkwardValue.harmless(type).orElse(value);
     }
 
     private CompletionStage<?> reply() {
@@ -240,7 +239,7 @@ enum TypedPath {
                   hasStarted
                       ? effect.reply(received.complete(command))
                       : effect.persist(true).startTimer(KEY, Duration.ZERO, value))
-          .tell(harmless(), PATIENT);
+          .tell(value, PATIENT);
     }
 
     private KringleQueue<T> queue() {

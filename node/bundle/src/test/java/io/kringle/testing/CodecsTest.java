@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.kringle.CallOptions;
@@ -103,7 +104,9 @@ final class CodecsTest {
   @Test
   void anObjectMapperAppliesItsRulesAndKeepsUnknownFields() {
     ObjectMapper mapper =
-        new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
+        new ObjectMapper()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder().nodes(1).codec(JacksonCodec.of(mapper)).start()) {
       Kringle node = ring.node(0);

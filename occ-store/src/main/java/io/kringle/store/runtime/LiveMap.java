@@ -22,9 +22,7 @@ import io.kringle.WriteResult;
 import io.kringle.common.Bytes;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.MalformedEntityException;
-import io.kringle.node.spi.json.Original;
 import io.kringle.node.spi.json.PayloadType;
-import io.kringle.store.protocol.KeyValues;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -145,26 +143,16 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
   @Override
   public KringleFuture<WriteResult> put(
       String key, V value, WriteCondition condition, Optional<Duration> timeToLive) {
-    return store.calls().validating(() -> send(storeKey(key), value, condition, timeToLive));
-  }
-
-  private KringleFuture<WriteResult> send(
-      String storeKey, V value, WriteCondition condition, Optional<Duration> timeToLive) {
-    Function<byte[], KringleFuture<WriteResult>> put =
-        bytes -> store.put(storeKey, Bytes.of(bytes), condition, timeToLive, type.contentType());
-    byte[] next = write(storeKey, value);
-    if (!(condition instanceof WriteCondition.AtVersion)
-        || !store.readKeys().mayHaveUntraceableSource(value)) {
-      return put.apply(next);
-    }
-    // Not through a near cache. If this read finds another version, the put fails anyway.
     return store
         .calls()
-        .<KeyValues.Entry>ask("get", (stack, done) -> StoreLayer.store(stack).get(storeKey, done))
-        .thenApply(stored -> stored.toStoreEntry().value())
-        .thenCompose(
-            stored ->
-                put.apply(stored.map(old -> type.continueUntraceable(old, next)).orElse(next)));
+        .validating(
+            () ->
+                store.put(
+                    storeKey(key),
+                    Bytes.of(type.write(value)),
+                    condition,
+                    timeToLive,
+                    type.contentType()));
   }
 
   @Override
@@ -177,19 +165,10 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
         .thenApply(results -> results(results, Function.identity()));
   }
 
-  /** Serializes a value, which may be a modified copy of one that was read from its key. */
-  private byte[] write(String storeKey, V value) {
-    return store
-        .readKeys()
-        .sourceOf(storeKey, Objects.requireNonNull(value, "the value is null"))
-        .map(source -> type.write(source, value))
-        .orElseGet(() -> type.write(value));
-  }
-
   private StoreWrite write(Map.Entry<String, ? extends V> entry) {
     return new StoreWrite(
         storeKey(entry.getKey()),
-        Optional.of(write(storeKey(entry.getKey()), entry.getValue())),
+        Optional.of(type.write(entry.getValue())),
         WriteCondition.NONE,
         Optional.empty(),
         type.contentType());
@@ -216,53 +195,31 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
     Objects.requireNonNull(change, "the change is null");
     return decoded(
         store.updateEntry(
-            storeKey(key),
-            stored -> {
-              Optional<Original<V>> previous = original(stored);
-              Update<V> update = change.apply(previous.map(Original::value));
-              previous.ifPresent(old -> checkNextVersion(stored.key(), old, update));
-              return encode(previous, update);
-            }),
+            storeKey(key), stored -> encode(stored.value(), change.apply(previous(stored)))),
         result -> new UpdateResult<>(result.written(), entry(result.entry())));
   }
 
-  private void checkNextVersion(String storeKey, Original<V> previous, Update<V> update) {
+  private Optional<V> previous(StoreEntry stored) {
     try {
-      update.value().ifPresent(next -> store.readKeys().checkNextVersion(storeKey, previous, next));
-    } catch (IllegalArgumentException ofAnotherKey) {
-      throw new UpdateFunction.InvalidValueException(ofAnotherKey);
-    }
-  }
-
-  private Optional<Original<V>> original(StoreEntry stored) {
-    try {
-      return stored.value().map(type::readOriginal);
+      return stored.value().map(type::read);
     } catch (MalformedEntityException malformed) {
       throw new UpdateFunction.InvalidValueException(malformed);
     }
   }
 
-  /** Serializes a decision, whose value is the next version of {@code previous} if there is one. */
-  Update<byte[]> encode(Optional<Original<V>> previous, Update<V> update) {
-    return previous.isPresent()
-        ? encode(update, value -> type.replace(previous.get(), value))
-        : encodeWhole(update, type::write);
-  }
-
-  PayloadType<V> type() {
-    return type;
-  }
-
-  Update<byte[]> encodeWhole(Update<V> update, Function<V, byte[]> writer) {
-    return encode(update, writer).withContentType(update.contentType(type.contentType()));
-  }
-
-  private Update<byte[]> encode(Update<V> update, Function<V, byte[]> writer) {
+  /** Serializes a decision, whose value keeps the unknown fields of a stored one. */
+  Update<byte[]> encode(Optional<byte[]> stored, Update<V> update) {
     try {
-      return update.map(writer);
+      return stored.isPresent() && update.keepsUnknownFields()
+          ? update.map(value -> type.rewrite(stored.get(), value))
+          : update.map(type::write).withContentType(update.contentType(type.contentType()));
     } catch (IllegalArgumentException unwritable) {
       throw new UpdateFunction.InvalidValueException(unwritable);
     }
+  }
+
+  Optional<String> contentType() {
+    return type.contentType();
   }
 
   @Override
@@ -342,20 +299,9 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
         .toList();
   }
 
-  private Optional<V> decode(String storeKey, Optional<byte[]> value) {
-    Optional<Original<V>> read = decode(storeKey, value, type::readOriginal);
-    read.ifPresent(original -> store.readKeys().add(storeKey, original));
-    return read.map(Original::value);
-  }
-
-  Optional<Original<V>> decodeOriginal(StoreEntry stored) {
-    return decode(stored.key(), stored.value(), type::readOriginal);
-  }
-
-  private static <R> Optional<R> decode(
-      String storeKey, Optional<byte[]> value, Function<byte[], R> reader) {
+  Optional<V> decode(String storeKey, Optional<byte[]> value) {
     try {
-      return value.map(reader);
+      return value.map(type::read);
     } catch (MalformedEntityException malformed) {
       throw new KringleException(
           KringleException.Kind.INVALID,

@@ -33,7 +33,6 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadTypes;
-import io.kringle.node.spi.json.ReadKeys;
 import io.kringle.node.spi.observe.ApiOperation;
 import io.kringle.node.spi.observe.CallerContext;
 import io.kringle.replication.Edit;
@@ -76,7 +75,6 @@ record LiveStore(
     Executor updates,
     Executor transactions,
     PayloadTypes types,
-    ReadKeys readKeys,
     long token)
     implements KringleStore.Cached {
   static final String UPDATES = "an update function";
@@ -91,8 +89,7 @@ record LiveStore(
   public KringleStore onLoop() {
     Handlers loop = handlers.onLoop();
     Executor onLoop = loop.concurrent(UPDATES);
-    return new LiveStore(
-        calls, watches, values, loop, onLoop, transactions, types, readKeys, token);
+    return new LiveStore(calls, watches, values, loop, onLoop, transactions, types, token);
   }
 
   @Override
@@ -100,8 +97,7 @@ record LiveStore(
     if (newToken < 1) {
       throw new IllegalArgumentException("a fencing token must be positive, was " + newToken);
     }
-    return new LiveStore(
-        calls, watches, values, handlers, updates, transactions, types, readKeys, newToken);
+    return new LiveStore(calls, watches, values, handlers, updates, transactions, types, newToken);
   }
 
   @Override
@@ -436,8 +432,7 @@ record LiveStore(
   @Override
   public LiveStore nearCache(NearCacheOptions options) {
     NearCacheProvider cache = new NearCacheProvider(options);
-    return new LiveStore(
-        calls, watches, cache, handlers, updates, transactions, types, readKeys, token);
+    return new LiveStore(calls, watches, cache, handlers, updates, transactions, types, token);
   }
 
   @Override

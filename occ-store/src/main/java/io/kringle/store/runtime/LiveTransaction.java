@@ -12,7 +12,6 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
-import io.kringle.node.spi.json.ReadValues;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Write;
 import io.kringle.store.protocol.KeyValues;
@@ -36,7 +35,9 @@ final class LiveTransaction implements Transaction {
   private final Set<String> keys = new HashSet<>();
   private final Map<String, StoreEntry> reads = new HashMap<>();
   private final Map<String, Write> writes = new LinkedHashMap<>();
-  private final ReadValues readValues = new ReadValues();
+
+  /** The keys that the function has read, from the ring or from its own writes. */
+  private final Set<String> seen = new HashSet<>();
 
   /** The oldest fencing token with which each key was written; a later write may build on that. */
   private final Map<String, Long> tokens = new HashMap<>();
@@ -60,7 +61,7 @@ final class LiveTransaction implements Transaction {
   public List<StoreEntry> getAll(List<String> wanted) {
     checkOpen();
     wanted.forEach(this::use);
-    wanted.forEach(readValues::seen);
+    seen.addAll(wanted);
     List<String> missing =
         wanted.stream()
             .filter(key -> !reads.containsKey(key) && !writes.containsKey(key))
@@ -128,8 +129,9 @@ final class LiveTransaction implements Transaction {
     return new LiveTransactionalMap<>(this, live, live.token() > 0 ? live.token() : token);
   }
 
-  ReadValues readValues() {
-    return readValues;
+  /** Returns the current value of a key; empty if it has none, or the function has not read it. */
+  Optional<byte[]> valueIfSeen(String key) {
+    return seen.contains(key) ? current(key).value() : Optional.empty();
   }
 
   /** Stages a write. An update that keeps anything must follow a read of its key. */
@@ -139,11 +141,6 @@ final class LiveTransaction implements Transaction {
       tokens.merge(key, guard, Math::min);
     }
     long fencingToken = tokens.getOrDefault(key, 0L);
-    if (update.value().isPresent()) {
-      readValues.replaced(key);
-    } else if (update.writes()) {
-      readValues.deleted(key);
-    }
     if (update.value().isEmpty() && update.writes() && !reads.containsKey(key)) {
       // Deleting a key without a value must not create a version.
       writes.remove(key);
@@ -223,34 +220,9 @@ final class LiveTransaction implements Transaction {
     return ApiFailures.of(invalid);
   }
 
-  /** Takes the unknown fields from the copies whose sources have stayed under their own keys. */
-  private void correctCopies() {
-    try {
-      readValues
-          .corrections()
-          .forEach((key, value) -> writes.computeIfPresent(key, (same, old) -> with(old, value)));
-    } catch (IllegalArgumentException unclear) {
-      failure = Optional.of(TransactionLimits.invalid(String.valueOf(unclear.getMessage())));
-    }
-  }
-
-  private static Write with(Write write, Bytes value) {
-    return new Write(
-        write.key(),
-        write.condition(),
-        Optional.of(value),
-        write.timeToLive(),
-        write.contentType(),
-        write.edit(),
-        write.token());
-  }
-
   /** Ends the run, whose function has returned or thrown. */
   <T> TransactionBody.Decision<T> end(Result<T> result) {
     hasEnded = true;
-    if (result.isOk() && failure.isEmpty()) {
-      correctCopies();
-    }
     if (result.isOk() && failure.isEmpty() && keys.isEmpty()) {
       failure = Optional.of(TransactionLimits.NO_KEYS);
     }

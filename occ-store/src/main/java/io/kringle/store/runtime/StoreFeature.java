@@ -7,7 +7,6 @@ import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
-import io.kringle.node.spi.json.ReadKeys;
 import io.kringle.store.StoreConfig;
 import io.kringle.store.protocol.Store;
 import java.util.List;
@@ -66,7 +65,6 @@ public final class StoreFeature implements Feature {
             context.handlers().concurrent(LiveStore.UPDATES),
             context.handlers().concurrent("the function of a transaction"),
             context.payloadTypes(),
-            new ReadKeys(),
             0));
   }
 

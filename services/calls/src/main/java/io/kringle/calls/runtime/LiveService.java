@@ -10,7 +10,6 @@ import io.kringle.ResourceRequest;
 import io.kringle.common.Bytes;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.MalformedEntityException;
-import io.kringle.node.spi.json.Original;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -61,27 +60,19 @@ record LiveService<Q, A>(
   @Override
   public Registration handleAsync(BiFunction<Q, CallContext, CompletionStage<A>> handler) {
     Objects.requireNonNull(handler);
+    answers.checkClass();
     return services.register(
         name,
         options,
-        (bytes, call) -> {
-          Original<Q> request = read(bytes);
-          return handler
-              .apply(request.value(), call.get())
-              .thenApply(answer -> write(request, Objects.requireNonNull(answer, "it is null")));
-        });
+        (bytes, call) ->
+            handler
+                .apply(read(bytes), call.get())
+                .thenApply(answer -> answers.write(Objects.requireNonNull(answer, "it is null"))));
   }
 
-  /** A response of the request's class is the request's next version. */
-  private byte[] write(Original<Q> request, A answer) {
-    return answer.getClass() == request.value().getClass()
-        ? answers.write(request, answer)
-        : answers.write(answer);
-  }
-
-  private Original<Q> read(byte[] request) {
+  private Q read(byte[] request) {
     try {
-      return requests.readOriginal(request);
+      return requests.read(request);
     } catch (MalformedEntityException mismatch) {
       throw new MalformedRequestException(mismatch);
     }

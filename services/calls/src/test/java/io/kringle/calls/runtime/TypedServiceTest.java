@@ -3,6 +3,7 @@ package io.kringle.calls.runtime;
 import static io.kringle.testkit.Await.join;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.CallContext;
@@ -106,26 +107,22 @@ final class TypedServiceTest {
   }
 
   @Test
-  void anOlderHandlerKeepsUnknownFieldsOfWhatItChanges() {
-    atBoth(node -> at(node, Image.class, Image.class).handle(image -> new Image(image.name(), 1)));
+  void responseHasOnlyWhatItsClassDeclares() {
+    atBoth(node -> at(node, Image.class, Image.class).handle(image -> image));
     KringleService<LargeImage, LargeImage> newer = at(caller, LargeImage.class, LargeImage.class);
 
     assertThat(join(newer.call("k", new LargeImage("p", 3, 4, List.of("x")), HOW)))
-        .isEqualTo(new LargeImage("p", 1, 4, List.of("x")));
+        .isEqualTo(new LargeImage("p", 3, 0, null));
   }
 
-  @Test
-  void olderCallerKeepsUnknownFieldsOnlyOfForwardedObjects() {
-    atBoth(
-        node ->
-            at(node, LargeImage.class, LargeImage.class)
-                .handle(image -> new LargeImage("was " + image.height(), 1, 7, List.of())));
-    KringleService<Image, Image> older = at(caller, Image.class, Image.class);
-    Image read = join(older.call("k", new Image("p", 3), HOW));
+  private record Unreadable(Runnable action) {}
 
-    assertThat(join(older.call("k", read, HOW)).name()).isEqualTo("was 7");
-    assertThat(join(older.call("k", new Image(read.name(), read.width()), HOW)).name())
-        .isEqualTo("was 0");
+  @Test
+  void refusesAResponseClassBeforeItsHandlerCanRun() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () -> at(owner, Image.class, Unreadable.class).handle(i -> new Unreadable(null)))
+        .withMessageContaining("Unreadable.action");
   }
 
   @Test

@@ -51,6 +51,7 @@ final class JsonEffects {
     return new EntityEffect<>(
         none.key(),
         given.state().map(JsonEffects::bytes),
+        true,
         isDeleted,
         given.reply().map(JsonEffects::bytes),
         all(given.messages()).<EntityEffect.Message<?>>map(JsonEffects::message).toList(),

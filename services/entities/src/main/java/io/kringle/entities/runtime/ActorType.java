@@ -73,6 +73,7 @@ final class ActorType<C, R, M> implements HostedType.Actors {
     this.log = log;
     commands = types.of(definition.type().commands());
     replies = types.of(definition.type().replies());
+    replies.checkClass();
   }
 
   @Override

@@ -21,7 +21,6 @@ import io.kringle.entities.protocol.HostedType.Transition;
 import io.kringle.node.spi.Envelope;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.json.MalformedEntityException;
-import io.kringle.node.spi.json.Original;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.node.spi.observe.ApiOperation;
@@ -70,6 +69,7 @@ final class DurableType<S, C, R> implements HostedType.Durable {
     states = types.of(definition.stateClass());
     commands = types.of(definition.type().commands());
     replies = types.of(definition.type().replies());
+    replies.checkClass();
     initialState =
         EntityPayloads.readable(
             "the initial state", states, states.write(definition.initialState()));
@@ -113,14 +113,14 @@ final class DurableType<S, C, R> implements HostedType.Durable {
   /** Each command gets a new copy of the state, so a function that mutates it does no harm. */
   private Result<Transition> decodeAndHandle(String key, Optional<Bytes> stored, Envelope opened) {
     C command;
-    Original<S> state;
+    S state;
     try {
       command = commands.read(opened.payload().clone());
     } catch (MalformedEntityException mismatch) {
       return Result.failed(EntityPayloads.invalidCommand(mismatch));
     }
     try {
-      state = states.readOriginal(stored.orElse(initialState).array().clone());
+      state = states.read(stored.orElse(initialState).array().clone());
     } catch (MalformedEntityException mismatch) {
       return Result.failed(
           Failure.Kind.REFUSED,
@@ -130,11 +130,16 @@ final class DurableType<S, C, R> implements HostedType.Durable {
     }
     EntityEffect<S, C, R> none = EntityEffect.<S, C, R>none(key).withHeaders(opened.headers());
     EntityEffect<S, C, R> effect =
-        Objects.requireNonNull(handler.handle(state.value(), command, none), "it returned null");
+        Objects.requireNonNull(handler.handle(state, command, none), "it returned null");
     Optional<Bytes> next =
         effect
             .newState()
-            .map(value -> EntityPayloads.readable("the state", states, states.write(state, value)))
+            .map(
+                value ->
+                    EntityPayloads.readable(
+                        "the state",
+                        states,
+                        write(value, effect.isReplaced() ? Optional.empty() : stored)))
             .or(() -> effect.isDeleted() ? Optional.empty() : stored);
     List<Send> messages = new ArrayList<>(effect.messages().size());
     effect.messages().forEach(message -> messages.add(encode(message)));
@@ -149,6 +154,12 @@ final class DurableType<S, C, R> implements HostedType.Durable {
     return Result.ok(
         new Transition(
             next, effect.isDeleted(), new Handled(reply, ""), messages, timers, headers(effect)));
+  }
+
+  private byte[] write(S state, Optional<Bytes> previous) {
+    return previous
+        .map(stored -> states.rewrite(stored.array(), state))
+        .orElseGet(() -> states.write(state));
   }
 
   /** The messages share one span, and so do the timers, so a trace adds nothing to each item. */

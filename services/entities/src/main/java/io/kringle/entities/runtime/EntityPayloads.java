@@ -30,9 +30,7 @@ final class EntityPayloads {
   static Bytes readable(String name, PayloadType<?> type, byte[] value) {
     Bytes limited = limited(name, value);
     try {
-      if (!type.checksWrites()) {
-        type.read(value);
-      }
+      type.read(value);
     } catch (MalformedEntityException unreadable) {
       throw new IllegalArgumentException(
           name + " could not be read back: " + unreadable.getMessage(), unreadable);

@@ -42,7 +42,7 @@ record CodecPayload<T>(KringleCodec codec, Type type) implements PayloadType<T> 
     try {
       Object value = Objects.requireNonNull(codec.decode(bytes, type), "the codec returned null");
       return (T) (type instanceof Class<?> raw ? boxed(raw).cast(value) : value);
-    } catch (IOException | RuntimeException failure) {
+    } catch (IOException | RuntimeException | StackOverflowError failure) {
       throw new MalformedEntityException(
           "cannot deserialize " + bytes.length + " bytes as " + type.getTypeName() + ": " + failure,
           failure);

@@ -1,21 +1,17 @@
 package io.kringle.node.spi.json;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.std.NumberDeserializers;
-import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotationIntrospectorPair;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.util.StdDateFormat;
@@ -24,19 +20,15 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Configures the JSON mappers for application values. It overrides those settings, of Jackson or of
- * the application, that would break equality after a round trip.
- */
+/** Configures the JSON mappers for application values. */
 public final class DefaultMapper {
   /** The maximum length of a number or a field name, in characters. */
-  public static final int MAX_TOKEN_LENGTH = 50_000;
+  static final int MAX_TOKEN_LENGTH = 50_000;
 
   /** Shared, because a mapper caches the serializers of each type. */
   static final ObjectMapper INSTANCE =
-      adopt(
+      lossless(
           new ObjectMapper(
               JsonFactory.builder()
                   // The JDK's parser takes quadratic time in the number of digits.
@@ -50,16 +42,25 @@ public final class DefaultMapper {
     return new Copy(INSTANCE);
   }
 
+  /** Returns a copy of a mapper that differs only in that it can read {@link SealedTypes}. */
+  static ObjectMapper withSealedTypes(ObjectMapper original) {
+    return new Copy(original)
+        .setAnnotationIntrospectors(
+            new AnnotationIntrospectorPair(
+                original.getSerializationConfig().getAnnotationIntrospector(), new SealedTypes()),
+            new AnnotationIntrospectorPair(
+                original.getDeserializationConfig().getAnnotationIntrospector(),
+                new SealedTypes()));
+  }
+
   /**
-   * Returns a copy of a mapper that keeps its modules, mix-ins and naming rules, and has all
-   * abilities of the default one. The original is usually configured for a web layer, where a value
-   * only has to be displayed.
+   * Returns a copy of a mapper that keeps its modules, mix-ins and naming rules, and has the
+   * default mapper's value for each setting that could lose information.
    */
-  public static ObjectMapper adopt(ObjectMapper original) {
+  public static ObjectMapper lossless(ObjectMapper original) {
     ObjectMapper mapper =
-        new Copy(original)
-            .registerModules(new IsoTimes(), new Jdk8Module())
-            .registerModules(BuilderTracking.module(), untypedNumbers(), orderedSets())
+        withSealedTypes(original)
+            .registerModules(new IsoTimes(), new Jdk8Module(), untypedNumbers(), orderedSets())
             .setDateFormat(new StdDateFormat())
             .setDefaultPropertyInclusion(JsonInclude.Value.empty())
             .disable(SerializationFeature.INDENT_OUTPUT)
@@ -77,12 +78,9 @@ public final class DefaultMapper {
             .maxNumberLength(MAX_TOKEN_LENGTH)
             .maxNameLength(MAX_TOKEN_LENGTH)
             .build());
-    return mapper
-        .setAnnotationIntrospectors(
-            new Annotations(mapper.getSerializationConfig().getAnnotationIntrospector()),
-            new Annotations(mapper.getDeserializationConfig().getAnnotationIntrospector()))
-        // Jackson would add the elements of a computed collection to what its getter returns.
-        .setConfig(mapper.getDeserializationConfig().without(MapperFeature.USE_GETTERS_AS_SETTERS));
+    // Jackson would add the elements of a computed collection to what its getter returns.
+    return mapper.setConfig(
+        mapper.getDeserializationConfig().without(MapperFeature.USE_GETTERS_AS_SETTERS));
   }
 
   /** {@link ObjectMapper#copy} would fail for a subclass that does not override it. */
@@ -91,22 +89,6 @@ public final class DefaultMapper {
 
     Copy(ObjectMapper original) {
       super(original);
-    }
-  }
-
-  /** Adds {@link SealedTypes}, and keeps a class from discarding its unknown fields. */
-  private static final class Annotations extends AnnotationIntrospectorPair {
-    private static final long serialVersionUID = 1;
-
-    Annotations(AnnotationIntrospector own) {
-      super(own, new SealedTypes());
-    }
-
-    @Override
-    public JsonIgnoreProperties.@Nullable Value findPropertyIgnoralByName(
-        MapperConfig<?> config, Annotated annotated) {
-      JsonIgnoreProperties.Value declared = super.findPropertyIgnoralByName(config, annotated);
-      return declared == null ? null : declared.withoutIgnoreUnknown();
     }
   }
 

@@ -74,7 +74,7 @@ public final class Fields {
   }
 
   /** Returns whether a collection adds fields to a concrete class such as {@code ArrayList}. */
-  static boolean extendsJdkCollection(Class<?> type) {
+  public static boolean extendsJdkCollection(Class<?> type) {
     Class<?> base = type;
     while (!isJdk(base)) {
       base = base.getSuperclass();

@@ -1,35 +1,28 @@
 package io.kringle.node.spi.json;
 
-import io.kringle.common.Bytes;
 import java.util.Optional;
 
 /** Serializes the map values, requests, responses, messages or tasks of one type. Thread-safe. */
 public interface PayloadType<T> {
 
   /**
-   * Serializes a value into a new array, which the caller need not copy.
+   * Serializes a value into a new array, which the caller need not copy. The result depends on
+   * nothing but the value.
    *
-   * @throws IllegalArgumentException if the codec cannot serialize it, or if its JSON would not
-   *     read back equal
+   * @throws IllegalArgumentException if the codec cannot serialize it, or as for {@link
+   *     #checkClass}
    */
   byte[] write(T value);
 
-  /** Serializes the next version of a value, with the unknown fields of the previous one. */
-  default byte[] write(Original<?> previous, T value) {
-    return write(value);
-  }
-
-  /** Like {@link #write(Original, Object)}, and keeps what has not changed as it is stored. */
-  default byte[] replace(Original<T> stored, T value) {
-    return write(value);
-  }
-
   /**
-   * Adds the unknown fields of a stored value to its serialized next version, if the stored one has
-   * only numbers and constants, so that no copy can be traced to it.
+   * Serializes the next value of a record, with the fields of its stored value that the type does
+   * not declare.
+   *
+   * @throws IllegalArgumentException as for {@link #write}, or if the type cannot read and write
+   *     the stored value
    */
-  default byte[] continueUntraceable(byte[] stored, byte[] next) {
-    return next;
+  default byte[] rewrite(byte[] stored, T next) {
+    return write(next);
   }
 
   /**
@@ -39,15 +32,12 @@ public interface PayloadType<T> {
    */
   T read(byte[] bytes);
 
-  /** Like {@link #read}, for a value that a function turns into its next version. */
-  default Original<T> readOriginal(byte[] bytes) {
-    return new Original<>(read(bytes), Bytes.of(bytes), null);
-  }
-
-  /** Returns whether {@link #write(Object)} refuses every value that could not be read. */
-  default boolean checksWrites() {
-    return false;
-  }
+  /**
+   * Fails as the first write would, so that a handler is refused before it has done any work.
+   *
+   * @throws IllegalArgumentException if values of this type would not read back
+   */
+  default void checkClass() {}
 
   /** Returns the media type of the serialized values, if the codec has one. */
   Optional<String> contentType();

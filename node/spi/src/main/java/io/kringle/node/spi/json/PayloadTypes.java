@@ -64,8 +64,8 @@ public record PayloadTypes(Optional<KringleCodec> codec) {
     }
     JsonFormat format =
         codec
-            .map(jackson -> JsonFormat.adopting(((JacksonCodec) jackson).mapper()))
+            .map(jackson -> JsonFormat.of(((JacksonCodec) jackson).mapper()))
             .orElse(JsonFormat.DEFAULT);
-    return new JsonPayload<>(new JsonCodec<>(type, format), Optional.of("application/json"));
+    return format.codec(type);
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle.node.spi.json;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
@@ -24,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SealedTypes extends JacksonAnnotationIntrospector {
   private static final long serialVersionUID = 1;
+  private static final String TYPE_ID = "@type";
 
   /** Supplies the settings, because their factory method differs between Jackson versions. */
-  @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "@type")
+  @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = TYPE_ID)
   private interface Template {}
 
   @Override
@@ -50,6 +52,15 @@ final class SealedTypes extends JacksonAnnotationIntrospector {
     return declared == null && annotated instanceof AnnotatedClass && isSealed(annotated)
         ? leaves(annotated.getRawType()).map(NamedType::new).toList()
         : declared;
+  }
+
+  /** A value without a declared type has a type id, and may be read as its record. */
+  @Override
+  public JsonIgnoreProperties.Value findPropertyIgnoralByName(
+      MapperConfig<?> config, Annotated annotated) {
+    return annotated instanceof AnnotatedClass && interfaceOf(annotated.getRawType()).isPresent()
+        ? JsonIgnoreProperties.Value.forIgnoredProperties(TYPE_ID).withAllowGetters().withMerge()
+        : JsonIgnoreProperties.Value.empty();
   }
 
   static boolean hasTypeId(Class<?> type, ObjectMapper mapper) {

@@ -1,4 +1,4 @@
-/** Serializes application objects, by default as JSON that preserves unknown fields. */
+/** Serializes application objects, by default as JSON. */
 @NullMarked
 package io.kringle.node.spi.json;
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.TypeToken;
 import java.util.List;
 import java.util.Optional;
@@ -59,13 +60,10 @@ final class SealedTypesTest {
     return new String(json, UTF_8);
   }
 
-  private static byte[] json(String text) {
-    return text.replace('\'', '"').getBytes(UTF_8);
-  }
-
   @Test
   void theTypeIdIsWrittenWhereTheInterfaceIsDeclared() {
-    assertThat(PAYMENTS.write(new Card("1"))).isEqualTo(json("{'@type':'Card','number':'1'}"));
+    assertThat(PAYMENTS.write(new Card("1")))
+        .isEqualTo(Json.bytes("{'@type':'Card','number':'1'}"));
     roundTrip(PAYMENTS, new Card("1"));
     roundTrip(PAYMENTS, new Gift());
     roundTrip(
@@ -84,7 +82,7 @@ final class SealedTypesTest {
     assertThat(PAYMENTS.read(types.write(new Gift()))).isEqualTo(new Gift());
     assertThat(types.of(Free.class).read(types.write(new Gift()))).isEqualTo(new Gift());
     assertThat(types.of(Shape.class).read(types.write(new Dot(1)))).isEqualTo(new Dot(1));
-    assertThat(types.write(new Nickname("a"))).isEqualTo(json("'a'"));
+    assertThat(types.write(new Nickname("a"))).isEqualTo(Json.bytes("'a'"));
   }
 
   @Test
@@ -102,20 +100,13 @@ final class SealedTypesTest {
 
   @Test
   void onlyPermittedRecordsAreRead() {
-    assertThatThrownBy(() -> PAYMENTS.read(json("{'@type':'java.lang.Thread'}")))
+    assertThatThrownBy(() -> PAYMENTS.read(Json.bytes("{'@type':'java.lang.Thread'}")))
         .isInstanceOf(MalformedEntityException.class);
   }
 
   @Test
-  void unknownFieldsSurviveForwardingAndUpdates() {
-    byte[] stored = json("{'@type':'Card','number':'1','new':2}");
-    assertThat(PAYMENTS.write(PAYMENTS.read(stored))).isEqualTo(stored);
-    assertThat(PAYMENTS.replace(PAYMENTS.readOriginal(stored), new Gift()))
-        .isEqualTo(json("{'@type':'Gift','new':2}"));
-  }
-
-  @Test
-  void aRecordWithUnknownFieldsCanBeForwardedAsItsInterface() {
-    roundTrip(PAYMENTS, PayloadTypes.DEFAULT.of(Card.class).read(json("{'number':'1','new':2}")));
+  void aStrictMapperReadsAValueWithATypeIdAsItsRecord() {
+    PayloadType<Card> cards = JsonFormat.of(new ObjectMapper()).codec(Card.class);
+    assertThat(cards.read(PAYMENTS.write(new Card("1")))).isEqualTo(new Card("1"));
   }
 }

@@ -1,15 +1,11 @@
-package io.kringle.store.protocol;
+package io.kringle.node.spi.json;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.kringle.common.Bytes;
-import io.kringle.node.spi.json.DefaultMapper;
-import io.kringle.node.spi.json.JsonCodec;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DayOfWeek;
@@ -44,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A value reads back equal after a write, after a merge, and when it carries unknown fields. */
+/** A value reads back equal after a write, and after a rewrite that keeps an unknown field. */
 final class JsonRoundTripTest {
   record Times(
       Instant instant,
@@ -108,26 +104,14 @@ final class JsonRoundTripTest {
 
   record Empty() {}
 
-  private static Bytes json(String text) {
-    return Bytes.of(text.getBytes(UTF_8));
-  }
-
-  private static String text(Bytes json) {
-    return new String(json.array(), UTF_8);
-  }
-
   private static <T> void assertRoundTrips(Class<T> type, T previous, T value) {
-    JsonCodec<T> codec = new JsonCodec<>(type);
+    PayloadType<T> codec = PayloadTypes.DEFAULT.of(type);
     assertThat(codec.read(codec.write(value))).isEqualTo(value);
 
-    Bytes stored = json("{\"extra\":-0.0," + text(codec.write(previous)).substring(1));
-    for (Bytes written :
-        List.of(
-            codec.merge(codec.readOriginal(stored), value),
-            codec.write(codec.readOriginal(stored), value))) {
-      assertThat(codec.read(written)).isEqualTo(value);
-      assertThat(text(written)).contains("\"extra\":-0.0");
-    }
+    byte[] stored = Json.bytes("{'extra':-0.0," + Json.text(codec.write(previous)).substring(1));
+    byte[] written = codec.rewrite(stored, value);
+    assertThat(codec.read(written)).isEqualTo(value);
+    assertThat(Json.text(written)).contains("'extra':-0.0");
   }
 
   @Provide
@@ -175,8 +159,8 @@ final class JsonRoundTripTest {
   @ParameterizedTest(name = "{index}")
   @MethodSource("extremes")
   void anExtremeValueReadsBackEqual(Object value) {
-    Bytes written = new JsonCodec<>(Object.class).write(value);
-    assertThat((Object) new JsonCodec<>(value.getClass()).read(written)).isEqualTo(value);
+    byte[] written = PayloadTypes.DEFAULT.of(Object.class).write(value);
+    assertThat((Object) PayloadTypes.DEFAULT.of(value.getClass()).read(written)).isEqualTo(value);
   }
 
   @Property(tries = 200)
@@ -192,21 +176,13 @@ final class JsonRoundTripTest {
   }
 
   @Test
-  void aMergeKeepsTrailingZeros() {
-    JsonCodec<Numbers> codec = new JsonCodec<>(Numbers.class);
-    Numbers next = new Numbers(new BigDecimal("100.00"), null, 0, -0.0, 0, null);
-    assertThat(text(codec.merge(codec.readOriginal(json("{\"decimal\":99.50}")), next)))
-        .isEqualTo("{\"decimal\":100.00,\"binary\":-0.0}");
-  }
-
-  @Test
   void optionalsReadBackAndAMissingFieldIsEmpty() {
     Optionals empty = new Optionals(Optional.empty(), OptionalLong.empty(), OptionalDouble.empty());
     Optionals full =
         new Optionals(Optional.of(Instant.EPOCH), OptionalLong.of(1), OptionalDouble.of(0.1));
     assertRoundTrips(Optionals.class, empty, full);
     assertRoundTrips(Optionals.class, full, empty);
-    assertThat(new JsonCodec<>(Optionals.class).read(json("{}"))).isEqualTo(empty);
+    assertThat(PayloadTypes.DEFAULT.of(Optionals.class).read(Json.bytes("{}"))).isEqualTo(empty);
   }
 
   @Test
@@ -228,7 +204,7 @@ final class JsonRoundTripTest {
 
   @Test
   void aValueThatCouldNotBeReadIsNotWritten() {
-    JsonCodec<Object> codec = new JsonCodec<>(Object.class);
+    PayloadType<Object> codec = PayloadTypes.DEFAULT.of(Object.class);
     assertThatNullPointerException().isThrownBy(() -> codec.write(null));
     assertThatIllegalArgumentException().isThrownBy(() -> codec.write(Optional.empty()));
     assertThatIllegalArgumentException()

@@ -1,12 +1,8 @@
-package io.kringle.node.spi.json;
+package io.kringle.spring.cache;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
+import io.kringle.node.spi.json.Fields;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
-import java.lang.reflect.TypeVariable;
 import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,13 +16,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalDouble;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,57 +26,27 @@ import org.jspecify.annotations.Nullable;
  * the JSON would do: a class may have no {@code equals} or one that compares only an id, and its
  * JSON omits exactly the fields that get lost.
  */
-public final class Differences {
-  /** The values that JSON writes as {@code null}. */
-  private static final List<Object> NULLS =
-      List.of(
-          Optional.empty(),
-          OptionalInt.empty(),
-          OptionalLong.empty(),
-          OptionalDouble.empty(),
-          NullNode.getInstance());
-
-  private final boolean includesTransient;
-
-  /** The format whose documented losses are no differences; null for an exact comparison. */
-  private final @Nullable JsonFormat format;
-
+final class Differences {
   /** The comparison for which this one tries a match, and which it must not affect. */
   private final @Nullable Differences outer;
 
   /** The values with which each copy has been compared. */
   private final IdentityHashMap<Object, List<Object>> visited = new IdentityHashMap<>(4);
 
-  private Differences(
-      boolean includesTransient, @Nullable JsonFormat format, @Nullable Differences outer) {
-    this.includesTransient = includesTransient;
-    this.format = format;
+  private Differences(@Nullable Differences outer) {
     this.outer = outer;
-  }
-
-  /** Returns the innermost fields that differ, such as {@code Order.total}. */
-  static Set<String> inAllFields(Object value, Object copy) {
-    return new Differences(true, null, null).between(value, copy, null);
   }
 
   /**
    * Returns the innermost fields that differ, such as {@code Order.total}. A transient field counts
    * only if its class has an {@code equals} that fails.
    */
-  public static Set<String> inState(@Nullable Object value, @Nullable Object copy) {
-    return new Differences(false, null, null).between(value, copy, null);
-  }
-
-  /**
-   * Like {@link #inState}, without what users of JSON expect to lose: transient and ignored fields,
-   * the classes of collections, and the classes of values that are declared as {@code Object}.
-   */
-  static Set<String> inWhatJsonKeeps(Object value, Object copy, JsonFormat format) {
-    return new Differences(false, format, null).between(value, copy, null);
+  static Set<String> inState(@Nullable Object value, @Nullable Object copy) {
+    return new Differences(null).between(value, copy);
   }
 
   /** Returns whether a map finds a key whatever its case, as a row of a JDBC query does. */
-  public static boolean ignoresCase(Map<?, ?> map) {
+  static boolean ignoresCase(Map<?, ?> map) {
     for (Object key : map.keySet()) {
       if (key instanceof String name) {
         String upper = name.toUpperCase(Locale.ROOT);
@@ -97,10 +59,9 @@ public final class Differences {
     return false;
   }
 
-  private Set<String> between(
-      @Nullable Object value, @Nullable Object copy, @Nullable Field place) {
+  private Set<String> between(@Nullable Object value, @Nullable Object copy) {
     Set<String> found = new LinkedHashSet<>();
-    compare(value, copy, place, found);
+    compare(value, copy, null, found);
     return found;
   }
 
@@ -108,7 +69,7 @@ public final class Differences {
   @SuppressWarnings("ReferenceEquality")
   private void compare(
       @Nullable Object value, @Nullable Object copy, @Nullable Field place, Set<String> found) {
-    if (value == copy || (format != null && isExpectedLoss(value, copy, place))) {
+    if (value == copy) {
       return;
     }
     if (value == null || copy == null || !compareParts(value, copy, place, found)) {
@@ -117,37 +78,6 @@ public final class Differences {
               ? "the value"
               : place.getDeclaringClass().getSimpleName() + "." + place.getName());
     }
-  }
-
-  private static boolean isExpectedLoss(
-      @Nullable Object value, @Nullable Object copy, @Nullable Field place) {
-    if (value == null || copy == null) {
-      Object other = value == null ? copy : value;
-      return other != null && NULLS.contains(other);
-    }
-    if (value instanceof JsonNode) {
-      return copy instanceof JsonNode;
-    }
-    // Jackson chooses one of these classes only where the declared type leaves the choice.
-    boolean isUntyped =
-        value.getClass() != copy.getClass()
-            && Fields.isJdk(copy.getClass())
-            && (copy instanceof String
-                || copy instanceof Number
-                || copy instanceof Boolean
-                || (copy instanceof List<?> && !(value instanceof Collection<?>))
-                || (copy instanceof Map<?, ?> && !(value instanceof Map<?, ?>)));
-    // The reader of a raw generic class would get a map where the compiler promises an object.
-    return isUntyped
-        && (place == null
-            || !Fields.areAccessible(value.getClass())
-            || !hasTypeVariable(place.getGenericType()));
-  }
-
-  private static boolean hasTypeVariable(Type type) {
-    return type instanceof TypeVariable<?>
-        || (type instanceof ParameterizedType generic
-            && Stream.of(generic.getActualTypeArguments()).anyMatch(Differences::hasTypeVariable));
   }
 
   @SuppressWarnings("ReferenceEquality") // Justification: equals may not end on a cycle.
@@ -189,9 +119,7 @@ public final class Differences {
     if (value instanceof Lock || value instanceof ReadWriteLock) {
       return isSameClass;
     }
-    if (value instanceof Enum<?>
-        || !Fields.areAccessible(type)
-        || (format != null && Fields.hasEquals(type) && format.hasOwnSerializer(type))) {
+    if (value instanceof Enum<?> || !Fields.areAccessible(type)) {
       // Classes such as AtomicLong show their state only as text. A plain Object has none.
       return Fields.hasEquals(type)
           ? value.equals(copy)
@@ -215,13 +143,8 @@ public final class Differences {
     }
   }
 
-  private boolean counts(Field field, Object value, Object copy) {
-    boolean isTransient = Modifier.isTransient(field.getModifiers());
-    if (format != null) {
-      return !isTransient && !format.ignores(value.getClass(), field);
-    }
-    return includesTransient
-        || !isTransient
+  private static boolean counts(Field field, Object value, Object copy) {
+    return !Modifier.isTransient(field.getModifiers())
         || (Fields.hasEquals(value.getClass()) && !value.equals(copy));
   }
 
@@ -229,14 +152,14 @@ public final class Differences {
       Object value, Object copy, @Nullable Field place, Set<String> found) {
     if (value instanceof Map<?, ?> one) {
       return copy instanceof Map<?, ?> other
-          && (format != null || ignoresCase(one) == ignoresCase(other))
+          && ignoresCase(one) == ignoresCase(other)
           && compareInAnyOrder(one, other, place, found);
     }
     if (value instanceof Set<?> one && copy instanceof Set<?> other) {
       return compareInAnyOrder(asKeys(one), asKeys(other), place, found);
     }
     return copy instanceof Collection<?> other
-        && (format != null || !(value instanceof Set<?> || copy instanceof Set<?>))
+        && !(value instanceof Set<?> || copy instanceof Set<?>)
         && compareInOrder((Collection<?>) value, other, place, found);
   }
 
@@ -251,7 +174,7 @@ public final class Differences {
   }
 
   private boolean matches(@Nullable Object value, @Nullable Object copy) {
-    return new Differences(includesTransient, format, this).between(value, copy, null).isEmpty();
+    return new Differences(this).between(value, copy).isEmpty();
   }
 
   private static Map<?, ?> asKeys(Set<?> elements) {
@@ -269,10 +192,6 @@ public final class Differences {
     copy.forEach((key, each) -> unmatched.put(key, new SimpleImmutableEntry<>(key, each)));
     for (Map.Entry<?, ?> entry : value.entrySet()) {
       Map.Entry<?, ?> match = unmatched.get(entry.getKey());
-      if (match == null && format != null) {
-        // An untyped key reads as its text.
-        match = unmatched.get(String.valueOf(entry.getKey()));
-      }
       if (match == null) {
         // The key may have no equals.
         match =

@@ -1,4 +1,4 @@
-package io.kringle.node.spi.json;
+package io.kringle.spring.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -85,7 +85,5 @@ final class DifferencesTest {
   @Test
   void aTransientFieldIsNotPartOfTheState() {
     assertSame(new Link(1, 5), new Link(1, 0));
-    assertThat(Differences.inAllFields(new Link(1, 5), new Link(1, 0)))
-        .containsExactly("Link.cache");
   }
 }

@@ -1,0 +1,192 @@
+package io.kringle.node.spi.json;
+
+import com.fasterxml.jackson.annotation.JacksonInject;
+import com.fasterxml.jackson.annotation.JsonBackReference;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.deser.impl.SetterlessProperty;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.PropertyWriter;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/** Compares the fields of one class with the properties that Jackson writes and reads for it. */
+final class FieldCheck {
+  private final Shape shape;
+  private final Class<?> type;
+  private final DeserializationConfig config;
+  private final AnnotationIntrospector annotations;
+  private final BeanDescription description;
+  private final JsonIgnoreProperties.Value ignorals;
+
+  /** The properties whose loss an annotation asks for. */
+  private final PropertyNames waived = new PropertyNames();
+
+  /** The properties that are read but never written. */
+  private final PropertyNames unwritten = new PropertyNames();
+
+  FieldCheck(Shape shape, ObjectMapper mapper) {
+    this.shape = shape;
+    type = shape.type().getRawClass();
+    config = mapper.getDeserializationConfig();
+    annotations = config.getAnnotationIntrospector();
+    description = config.introspect(shape.type());
+    ignorals =
+        JsonIgnoreProperties.Value.merge(
+            JsonIgnoreProperties.Value.empty(),
+            config.getDefaultPropertyIgnorals(type, description.getClassInfo()));
+    ignorals.getIgnored().forEach(waived::add);
+    List<AnnotatedMember> members = new ArrayList<>();
+    description.getClassInfo().fields().forEach(members::add);
+    description.getClassInfo().memberMethods().forEach(members::add);
+    members.stream().filter(this::waivesItself).forEach(member -> waived.add(member.getName()));
+    if (shape.bean() != null) {
+      shape.bean().properties().forEachRemaining(this::noteIfUnwritten);
+    }
+  }
+
+  private void noteIfUnwritten(SettableBeanProperty property) {
+    if (!shape.written().containsKey(property.getName())) {
+      (property.getMember() != null && waivesItself(property.getMember()) ? waived : unwritten)
+          .add(property);
+    }
+  }
+
+  private boolean waivesItself(AnnotatedMember member) {
+    JsonProperty.Access access = annotations.findPropertyAccess(member);
+    return annotations.hasIgnoreMarker(member)
+        || access == JsonProperty.Access.READ_ONLY
+        || access == JsonProperty.Access.WRITE_ONLY
+        || member.hasAnnotation(JsonBackReference.class)
+        || member.hasAnnotation(JacksonInject.class)
+        // JPA, Spring Data and JavaBeans each have their own.
+        || (member.getMember() instanceof AnnotatedElement element
+            && Stream.of(element.getAnnotations())
+                .anyMatch(each -> each.annotationType().getSimpleName().equals("Transient")));
+  }
+
+  /** Reports each fault with its place, such as {@code Order.total}, and its reason. */
+  void report(BiConsumer<String, String> refuse) {
+    List<Field> all = Fields.of(type);
+    List<Field> hidden = new ArrayList<>(all);
+    List<SettableBeanProperty> withoutField = new ArrayList<>();
+    for (PropertyWriter written : shape.written().values()) {
+      SettableBeanProperty read = shape.reader(written.getName());
+      if (read != null || (written instanceof BeanPropertyWriter part && part.isUnwrapping())) {
+        PropertyNames names = PropertyNames.of(written, read == null ? written : read);
+        hidden.removeIf(names::contain);
+        if (read != null && all.stream().noneMatch(names::contain)) {
+          withoutField.add(read);
+        }
+      } else if (isRejectedAsUnknown(written)) {
+        refuse.accept(
+            place(written.getName()),
+            "it is written, but the mapper fails on it as an unknown property; mark it"
+                + " @JsonProperty(access = READ_ONLY) or @JsonIgnore");
+      }
+    }
+    hidden.removeIf(this::mayBeLost);
+    for (SettableBeanProperty property : withoutField) {
+      if (property instanceof SetterlessProperty
+          && hidden.stream().noneMatch(field -> isContainer(field.getType()))) {
+        refuse.accept(
+            place(property.getName()),
+            "the mapper would add its elements to what its getter returns; mark the getter"
+                + " @JsonProperty(access = READ_ONLY) or @JsonIgnore");
+      }
+    }
+    for (Field field : hidden) {
+      // A property without a field of its name may keep any of the others.
+      if (unwritten.contain(field) || withoutField.isEmpty()) {
+        refuse.accept(
+            place(field.getName()),
+            "Jackson does not both write and read this field; give it @JsonProperty, or mark it"
+                + " transient or @JsonIgnore if it may be lost");
+      }
+    }
+  }
+
+  private String place(String name) {
+    return type.getSimpleName() + "." + name;
+  }
+
+  private boolean isRejectedAsUnknown(PropertyWriter written) {
+    return config.isEnabled(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+        && !ignorals.getIgnoreUnknown()
+        && !ignorals.getIgnored().contains(written.getName())
+        && !description.getIgnoredPropertyNames().contains(written.getName())
+        && description.findAnySetterAccessor() == null
+        && description.findPOJOBuilder() == null
+        && written.getMember() != null
+        && !Boolean.TRUE.equals(annotations.hasAnyGetter(written.getMember()));
+  }
+
+  private boolean mayBeLost(Field field) {
+    JsonIncludeProperties.Value included =
+        config.getDefaultPropertyInclusions(type, description.getClassInfo());
+    return Modifier.isTransient(field.getModifiers())
+        // Generated by a compiler or a framework, such as the holder of Kotlin's "by lazy".
+        || field.isSynthetic()
+        || field.getName().contains("$")
+        || waived.contain(field)
+        || (included != null && included.getIncluded() != null)
+        || Boolean.TRUE.equals(
+            annotations.isIgnorableType(
+                config.introspectClassAnnotations(field.getType()).getClassInfo()))
+        || (description.findAnySetterAccessor() != null && isContainer(field.getType()))
+        || isCachedHashCode(field)
+        || (!unwritten.contain(field) && isSetUpByConstructor(field));
+  }
+
+  private boolean isCachedHashCode(Field field) {
+    return List.of(int.class, Integer.class, boolean.class).contains(field.getType())
+        && field.getName().toLowerCase(Locale.ROOT).contains("hash")
+        && Fields.hasEquals(type);
+  }
+
+  /**
+   * Reading runs the only constructor, so a final field comes back unless its object can change.
+   */
+  private boolean isSetUpByConstructor(Field field) {
+    Class<?> held = field.getType();
+    if (!Modifier.isFinal(field.getModifiers())) {
+      return false;
+    } else if (held == Object.class
+        || Lock.class.isAssignableFrom(held)
+        || ReadWriteLock.class.isAssignableFrom(held)
+        || held.getSimpleName().equals("Logger")) {
+      return true;
+    }
+    boolean canChange =
+        isContainer(held)
+            || held.isArray()
+            || Appendable.class.isAssignableFrom(held)
+            || held.getPackageName().equals("java.util.concurrent.atomic")
+            || !(Fields.isJdk(held) || held.isEnum() || held.isRecord() || held.isInterface());
+    return !canChange
+        && Stream.of(type.getDeclaredConstructors()).filter(each -> !each.isSynthetic()).count()
+            == 1;
+  }
+
+  private static boolean isContainer(Class<?> held) {
+    return Collection.class.isAssignableFrom(held) || Map.class.isAssignableFrom(held);
+  }
+}

@@ -1,0 +1,148 @@
+package io.kringle.node.spi.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A class that cannot round-trip is refused before any value has shown it. */
+@SuppressWarnings("UnusedVariable") // Justification: fields without a getter are the subject.
+final class ClassCheckTest {
+  static final class Account {
+    public long balance;
+    private int failures;
+  }
+
+  static final class History {
+    public int size;
+    private final List<String> events = new ArrayList<>();
+  }
+
+  static final class Login {
+    private final String password;
+
+    @JsonCreator
+    Login(@JsonProperty("password") String password) {
+      this.password = password;
+    }
+  }
+
+  static final class Rows extends ArrayList<String> {
+    private static final long serialVersionUID = 1;
+    public int total;
+  }
+
+  static final class Money {
+    public final long cents;
+
+    Money(long cents, boolean isDebt) {
+      this.cents = isDebt ? -cents : cents;
+    }
+  }
+
+  record Prefixed(String id) {
+    Prefixed {
+      id = "id-" + id;
+    }
+  }
+
+  record Wallet(Map<String, List<Optional<Account>>> accounts) {}
+
+  sealed interface Command {}
+
+  record Open(Account account) implements Command {}
+
+  record Offer(Runnable action) {}
+
+  record ByRecord(Map<Offer, Integer> counts) {}
+
+  static Stream<Arguments> faults() {
+    return Stream.of(
+        arguments(Account.class, "Account.failures"),
+        arguments(History.class, "History.events"),
+        arguments(Login.class, "Login.password"),
+        arguments(Rows.class, "Rows.total"),
+        arguments(Money.class, "cannot create Money"),
+        arguments(Prefixed.class, "Prefixed.id"),
+        arguments(Wallet.class, "Account.failures"),
+        arguments(Command.class, "Account.failures"),
+        arguments(Offer.class, "Offer.action"),
+        arguments(ByRecord.class, "Key deserializer"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("faults")
+  void namesWhatWouldBeLost(Class<?> type, String fault) {
+    assertRefused(JsonFormat.DEFAULT, type, fault);
+  }
+
+  private static void assertRefused(JsonFormat format, Class<?> type, String fault) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(format.codec(type)::checkClass)
+        .withMessageContainingAll(fault, "would not read back");
+  }
+
+  @Test
+  void refusesAValueThatHappensToLoseNothing() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> PayloadTypes.DEFAULT.of(Wallet.class).write(new Wallet(Map.of())));
+  }
+
+  static final class Shelf {
+    public List<String> items = new ArrayList<>();
+
+    public List<String> getEverything() {
+      return items;
+    }
+  }
+
+  record Total(int net) {
+    public int getGross() {
+      return 2 * net;
+    }
+  }
+
+  record Due(Instant at) {}
+
+  @Test
+  void judgesAClassWithTheApplicationsMapper() {
+    JsonFormat plain = JsonFormat.of(new ObjectMapper());
+
+    assertRefused(plain, Shelf.class, "Shelf.everything");
+    assertRefused(plain, Total.class, "Total.gross");
+    assertRefused(plain, Due.class, "module for java.time.Instant");
+  }
+
+  record Counted(String name) {
+    private static final AtomicInteger CREATED = new AtomicInteger();
+
+    Counted {
+      CREATED.incrementAndGet();
+    }
+  }
+
+  @Test
+  void judgesAClassOnlyOnce() {
+    Counted value = new Counted("a");
+    PayloadTypes.DEFAULT.of(Counted.class).write(value);
+    int created = Counted.CREATED.get();
+
+    PayloadTypes.DEFAULT.of(Counted.class).write(value);
+
+    assertThat(Counted.CREATED).hasValue(created);
+  }
+}
