@@ -101,8 +101,13 @@ final class AttributeCodec {
   Optional<Object> decode(String name, byte[] bytes) {
     try {
       return Optional.ofNullable(read(bytes));
-    } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError failure) {
-      // A class's own readObject may throw anything. Every request of every user may get here.
+    } catch (IOException
+        | ClassNotFoundException
+        | RuntimeException
+        | LinkageError
+        | StackOverflowError failure) {
+      // A class's own readObject may throw anything, and a forged cycle overflows hashCode. Every
+      // request of every user may get here.
       long now = System.nanoTime();
       long next = nextWarningNanos.get();
       if (now - next >= 0 && nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
@@ -117,8 +122,7 @@ final class AttributeCodec {
 
   private @Nullable Object read(byte[] bytes) throws IOException, ClassNotFoundException {
     Guard guard = new Guard((long) bytes.length * MAX_ARRAY_ELEMENTS_PER_BYTE);
-    try (ObjectInputStream in =
-        new ConfigurableObjectInputStream(new ByteArrayInputStream(bytes), loader)) {
+    try (ObjectInputStream in = new BoundedStream(bytes, loader)) {
       // The JVM's own filter, jdk.serialFilter, stays in force.
       in.setObjectInputFilter(ObjectInputFilter.merge(guard, in.getObjectInputFilter()));
       return in.readObject();
@@ -137,6 +141,21 @@ final class AttributeCodec {
         || type.isEnum()
         || JDK_PACKAGES.contains(type.getPackageName())
         || allowedPrefixes.stream().anyMatch((type.getPackageName() + ".")::startsWith);
+  }
+
+  private static final class BoundedStream extends ConfigurableObjectInputStream {
+    private final HashingCost cost = new HashingCost();
+
+    BoundedStream(byte[] bytes, ClassLoader loader) throws IOException {
+      super(new ByteArrayInputStream(bytes), loader);
+      enableResolveObject(true);
+    }
+
+    @Override
+    protected Object resolveObject(Object value) throws IOException {
+      cost.check(value);
+      return value;
+    }
   }
 
   /** Filters one stream, and remembers why it refused, which the JDK's exception does not say. */

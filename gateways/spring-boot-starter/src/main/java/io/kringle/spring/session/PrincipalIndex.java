@@ -50,9 +50,14 @@ record PrincipalIndex(KringleStore store, String prefix) {
         .toList();
   }
 
+  /** Returns 0 for an entry that is not one, so that it is replaced. */
   private static long endOf(byte[] entry) {
     String text = new String(entry, StandardCharsets.UTF_8);
-    return Long.parseLong(text.substring(text.indexOf(' ') + 1));
+    try {
+      return Long.parseLong(text.substring(text.indexOf(' ') + 1));
+    } catch (NumberFormatException junk) {
+      return 0;
+    }
   }
 
   private String prefixOf(String principal) {

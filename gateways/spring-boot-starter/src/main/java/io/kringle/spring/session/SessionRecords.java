@@ -36,6 +36,7 @@ import java.util.regex.Pattern;
 final class SessionRecords {
   private static final Duration MIN_CLOCK_ERROR = Duration.ofSeconds(2);
   private static final Pattern ID = Pattern.compile("[0-9a-f-]{36}");
+  private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
 
   /** Starts the record of an old id, which holds the hash of the next id and grants no access. */
   private static final char POINTER = '>';
@@ -224,7 +225,8 @@ final class SessionRecords {
   private static Optional<String> successor(Optional<byte[]> value) {
     return value
         .filter(bytes -> bytes.length > 0 && bytes[0] == POINTER)
-        .map(bytes -> new String(bytes, 1, bytes.length - 1, UTF_8));
+        .map(bytes -> new String(bytes, 1, bytes.length - 1, UTF_8))
+        .filter(HASH.asMatchPredicate());
   }
 
   /** The store may remove an expired record late, so the session's own times count too. */

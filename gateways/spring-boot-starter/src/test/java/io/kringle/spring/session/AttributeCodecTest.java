@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TimeZone;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.springframework.validation.MapBindingResult;
 import org.springframework.web.servlet.FlashMap;
 
@@ -52,6 +53,38 @@ final class AttributeCodecTest {
     ByteBuffer.wrap(bytes).putInt(bytes.length - Integer.BYTES, Integer.MAX_VALUE - 8);
 
     assertThat(codec.decode("a", bytes)).isEmpty();
+  }
+
+  private static byte[] forge(Object value) {
+    return AttributeCodec.snapshot(value);
+  }
+
+  @Test
+  void aSetThatContainsItselfReadsAsAbsent() {
+    Set<Object> set = new HashSet<>();
+    List<Object> list = new ArrayList<>();
+    set.add(list);
+    list.add(list);
+
+    assertThat(codec.decode("a", forge(set))).isEmpty();
+    assertThat(codec.decode("a", forge(list)).isPresent()).isFalse();
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void setsThatTakeForeverToHashReadAsAbsent() {
+    Set<Object> root = new HashSet<>();
+    Set<Object> left = root;
+    Set<Object> right = new HashSet<>();
+    for (int depth = 0; depth < 50; depth++) {
+      List<Set<Object>> level = List.of(new HashSet<>(Set.of("a")), new HashSet<>());
+      left.addAll(level);
+      right.addAll(level);
+      left = level.get(0);
+      right = level.get(1);
+    }
+
+    assertThat(codec.decode("a", forge(root)).isPresent()).isFalse();
   }
 
   @Test

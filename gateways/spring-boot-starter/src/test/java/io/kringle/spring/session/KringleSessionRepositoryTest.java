@@ -24,6 +24,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.session.FindByIndexNameSessionRepository;
 
 /** Tests the repository on a real node. Each copy of a session stands for one request. */
 @Tag("integration")
@@ -64,6 +67,28 @@ final class KringleSessionRepositoryTest {
 
     assertThat(request.isExpired()).isFalse();
     assertThat(sessions.findById(id)).isNotNull();
+  }
+
+  /** Overwrites every kind of record that sessions store. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "junk", ">", "\u0001"})
+  void junkInAnyRecordReadsAsAbsent(String start) {
+    String prefix = ".session/" + namespace + "/";
+    for (String junk : List.of(start, start + "x".repeat(2_000))) {
+      KringleSession session = sessions.createSession();
+      session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "ada");
+      sessions.save(session);
+      NODE.store()
+          .forEach(prefix + "user/", entry -> NODE.store().put(entry.key(), junk).await())
+          .await();
+      session.setMaxInactiveInterval(HOUR.multipliedBy(10));
+      sessions.save(session);
+      NODE.store().put(prefix + SessionRecords.hash(session.getId()), junk).await();
+
+      assertThat(sessions.findById(session.getId())).isNull();
+      assertThat(sessions.findByPrincipalName("ada")).isEmpty();
+      sessions.deleteById(session.getId());
+    }
   }
 
   private String login() {
