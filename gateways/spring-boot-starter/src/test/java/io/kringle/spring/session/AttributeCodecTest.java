@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.IOException;
+import java.io.Serializable;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -85,6 +86,24 @@ final class AttributeCodecTest {
     }
 
     assertThat(codec.decode("a", forge(root)).isPresent()).isFalse();
+  }
+
+  private record Wish(Object content) implements Serializable {}
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void recordsThatTakeForeverToHashReadAsAbsent() {
+    List<Object> list = new ArrayList<>();
+    Set<Object> root = new HashSet<>(Set.of(list));
+    Object level = "a";
+    for (int depth = 0; depth < 25; depth++) {
+      level = new Wish(new ArrayList<>(List.of(level, level, level, level)));
+    }
+    list.add(level);
+    AttributeCodec own = new AttributeCodec(List.of("io.kringle"), getClass().getClassLoader());
+
+    assertThat(own.decode("a", forge(root)).isPresent()).isFalse();
+    assertThat(own.decode("a", forge(new Wish(List.of("a"))))).isPresent();
   }
 
   @Test

@@ -18,14 +18,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckedGenerator extends JsonGeneratorDelegate {
   private final StreamReadConstraints limits;
+  private final JsonFormat format;
   private final ByteArrayBuilder out;
   private final @Nullable Origins origins;
   private boolean startsWrapper;
 
-  CheckedGenerator(ObjectWriter writer, ByteArrayBuilder out, @Nullable Origins origins)
+  CheckedGenerator(
+      JsonFormat format, ObjectWriter writer, ByteArrayBuilder out, @Nullable Origins origins)
       throws IOException {
     super(writer.createGenerator(out), false);
     this.limits = writer.getFactory().streamReadConstraints();
+    this.format = format;
     this.out = out;
     this.origins = origins;
   }
@@ -75,6 +78,9 @@ final class CheckedGenerator extends JsonGeneratorDelegate {
 
   @Override
   public WritableTypeId writeTypePrefix(WritableTypeId id) throws IOException {
+    if (id.forValue != null) {
+      format.checkSubtype(id.forValue.getClass());
+    }
     startsWrapper =
         id.include == WritableTypeId.Inclusion.WRAPPER_ARRAY
             || (id.valueShape != JsonToken.START_OBJECT && id.include.requiresObjectContext());

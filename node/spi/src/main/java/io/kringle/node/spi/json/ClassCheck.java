@@ -4,14 +4,14 @@ import com.fasterxml.jackson.annotation.JsonIdentityReference;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
@@ -21,21 +21,25 @@ import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
 import com.fasterxml.jackson.databind.deser.std.ContainerDeserializerBase;
+import com.fasterxml.jackson.databind.deser.std.EnumDeserializer;
 import com.fasterxml.jackson.databind.deser.std.ReferenceTypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
 import com.fasterxml.jackson.databind.util.ClassUtil;
-import com.fasterxml.jackson.databind.util.TokenBuffer;
-import java.io.IOException;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Modifier;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Judges whether the values of a type read back from JSON, with all types that it can contain. It
@@ -91,9 +95,11 @@ final class ClassCheck {
     if (reader instanceof ContainerDeserializerBase<?>
         || reader instanceof ReferenceTypeDeserializer<?>) {
       visit(type.getContentType(), place);
-      if (Fields.extendsJdkCollection(raw)) {
-        new FieldCheck(format.shape(type), mapper).report(this::refuse);
+      if (reader instanceof ContainerDeserializerBase<?> container) {
+        judgeContainer(type, container.getValueInstantiator(), place);
       }
+    } else if (reader instanceof EnumDeserializer && writer instanceof BeanSerializerBase) {
+      refuse(place, raw.getSimpleName() + " is written as an object; give it a @JsonCreator");
     } else if (reader instanceof UnsupportedTypeDeserializer) {
       refuse(place, "register Jackson's module for " + raw.getName() + " with the mapper");
     } else if (reader instanceof AbstractDeserializer && !isPolymorphic) {
@@ -101,10 +107,21 @@ final class ClassCheck {
           place,
           raw.getSimpleName()
               + " is abstract; give it @JsonTypeInfo, or make it a sealed interface of records");
+    } else if (reader instanceof BeanDeserializerBase bean && Fields.isJdk(raw)) {
+      Shape shape = format.shape(type);
+      if (!type.isThrowable()
+          && !bean.getValueInstantiator().canCreateFromString()
+          && shape.written().keySet().stream().noneMatch(shape::reads)) {
+        refuse(
+            place,
+            "Jackson does not support "
+                + raw.getName()
+                + "; give it a serializer and a deserializer");
+      }
     } else if (reader instanceof BeanDeserializerBase bean && !type.isThrowable()) {
       boolean isObject = writer instanceof BeanSerializerBase || isEmptyBean(writer);
       if (canCreate(bean.getValueInstantiator(), isObject)) {
-        if (isObject && !Fields.isJdk(raw)) {
+        if (isObject) {
           judgeBean(format.shape(type), bean, writer);
         }
       } else if (!isPolymorphic && !(ClassUtil.isNonStaticInnerClass(raw) && visited.size() > 1)) {
@@ -115,6 +132,53 @@ final class ClassCheck {
                 + "; give it a constructor without parameters, or one with @JsonCreator");
       }
     }
+  }
+
+  private void judgeContainer(JavaType type, @Nullable ValueInstantiator creators, String place)
+      throws JsonMappingException {
+    Class<?> raw = type.getRawClass();
+    JavaType key = type.isMapLikeType() ? type.getKeyType() : type.getContentType();
+    if (!Fields.isJdk(raw) && creators != null && !creators.canInstantiate()) {
+      refuse(
+          place, "Jackson cannot create " + raw.getSimpleName() + "; declare a List, Set or Map");
+    } else if (Stream.of(SortedSet.class, SortedMap.class, PriorityQueue.class)
+            .anyMatch(type::isTypeOrSubTypeOf)
+        && Fields.isJdk(raw)
+        && !key.isJavaLangObject()
+        && !key.isTypeOrSubTypeOf(Comparable.class)) {
+      refuse(
+          place,
+          "a comparator is not stored; make "
+              + key.getRawClass().getSimpleName()
+              + " Comparable, or declare a List");
+    } else if (type.isMapLikeType() && !Fields.isJdk(key.getRawClass()) && changesAsKey(key)) {
+      refuse(
+          place,
+          "its keys are written with toString, which their constructor does not parse; give "
+              + key.getRawClass().getSimpleName()
+              + " a @JsonValue");
+    } else if (Fields.extendsJdkCollection(raw)) {
+      new FieldCheck(format.shape(type), mapper).report(this::refuse);
+    }
+  }
+
+  private boolean changesAsKey(JavaType key) throws JsonMappingException {
+    if (!(mapper.getSerializerProviderInstance().findKeySerializer(key, null)
+        instanceof StdKeySerializers.Default)) {
+      return false;
+    }
+    // A record's generated method is final.
+    boolean isForDisplay =
+        Stream.of(key.getRawClass().getMethods())
+            .filter(
+                method -> method.getName().equals("toString") && method.getParameterCount() == 0)
+            .anyMatch(
+                method ->
+                    method.getDeclaringClass() == Object.class
+                        || (key.isRecordType() && Modifier.isFinal(method.getModifiers())));
+    DeserializationContext context = Shape.context(mapper);
+    KeyDeserializer keys = context.findKeyDeserializer(key, null);
+    return isForDisplay || DriftProbe.changesKey(keys, context);
   }
 
   private static boolean isEmptyBean(JsonSerializer<?> writer) {
@@ -153,77 +217,27 @@ final class ClassCheck {
       return;
     }
     new FieldCheck(shape, mapper).report(this::refuse);
-    ObjectNode sample = mapper.createObjectNode();
+    DriftProbe probe = new DriftProbe(mapper, bean, writer);
     for (PropertyWriter written : shape.written().values()) {
       SettableBeanProperty read = shape.reader(written.getName());
-      if (written instanceof BeanPropertyWriter part && part.isUnwrapping()) {
+      if (isCustomized(written)) {
+        continue;
+      }
+      if (Shape.isReadIndirectly(written)) {
         visit(written.getType(), owner + written.getName());
-      } else if (read != null && !isCustomized(written) && !isCustomized(read)) {
+      } else if (read != null && !isCustomized(read)) {
         visit(read.getType(), owner + written.getName());
-        addSample(sample, written.getName(), read.getType());
+        probe.add(written.getName(), read.getType());
       }
     }
-    if (faults.isEmpty() && !sample.isEmpty()) {
-      findDrift(sample, bean, writer, owner);
+    for (String name : faults.isEmpty() ? probe.drifting() : Set.<String>of()) {
+      refuse(
+          owner + name, "its getter, setter or constructor changes it each time that it is read");
     }
   }
 
   private static boolean isCustomized(BeanProperty property) {
     return property.getMember() != null
         && CUSTOMIZING.stream().anyMatch(each -> property.getAnnotation(each) != null);
-  }
-
-  private static void addSample(ObjectNode sample, String name, JavaType type) {
-    if (type.hasRawClass(String.class) || type.isTypeOrSubTypeOf(Number.class)) {
-      sample.put(name, "1");
-    } else if (type.hasRawClass(int.class) || type.hasRawClass(long.class)) {
-      sample.put(name, 1);
-    } else if (type.isCollectionLikeType() && type.getContentType().hasRawClass(String.class)) {
-      sample.putArray(name).add("1");
-    }
-  }
-
-  /**
-   * Finds the properties that change with every round trip, as when a setter hashes a password. A
-   * constructor that only normalizes its arguments changes nothing the second time.
-   */
-  // Justification for the broad catch: the class may reject the sample in any way.
-  @SuppressWarnings("IllegalCatch")
-  private void findDrift(
-      JsonNode sample, BeanDeserializerBase bean, JsonSerializer<Object> writer, String owner) {
-    JsonNode once;
-    JsonNode twice;
-    JsonNode control;
-    try {
-      once = roundTrip(sample, bean, writer);
-      twice = roundTrip(once, bean, writer);
-      // Taken last, so that it differs if a clock or a counter has moved in between.
-      control = roundTrip(sample, bean, writer);
-    } catch (IOException | RuntimeException noVerdict) {
-      return;
-    }
-    sample
-        .fieldNames()
-        .forEachRemaining(
-            name -> {
-              if (!once.path(name).equals(twice.path(name))
-                  && once.path(name).equals(control.path(name))) {
-                refuse(
-                    owner + name,
-                    "its getter, setter or constructor changes it each time that it is read");
-              }
-            });
-  }
-
-  /** Bypasses the type id, which the sample lacks. */
-  private JsonNode roundTrip(
-      JsonNode json, BeanDeserializerBase bean, JsonSerializer<Object> writer) throws IOException {
-    try (JsonParser parser = mapper.treeAsTokens(json);
-        TokenBuffer buffer = new TokenBuffer(mapper, false)) {
-      parser.nextToken();
-      Object value = bean.deserialize(parser, Shape.context(mapper));
-      writer.serialize(value, buffer, mapper.getSerializerProviderInstance());
-      return mapper.reader().withoutRootName().readTree(buffer.asParser());
-    }
   }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
@@ -25,6 +26,9 @@ import java.util.Set;
 public final class DefaultMapper {
   /** The maximum length of a number or a field name, in characters. */
   static final int MAX_TOKEN_LENGTH = 50_000;
+
+  /** With a stack of 1 MiB, Jackson can write objects that are nested deeper than it can read. */
+  private static final int MAX_DEPTH = 500;
 
   /** Shared, because a mapper caches the serializers of each type. */
   static final ObjectMapper INSTANCE =
@@ -71,6 +75,8 @@ public final class DefaultMapper {
             .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     JsonFactory factory = mapper.getFactory();
+    factory.setStreamWriteConstraints(
+        StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build());
     factory.setStreamReadConstraints(
         factory
             .streamReadConstraints()

@@ -13,7 +13,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.impl.SetterlessProperty;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
-import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
@@ -40,8 +39,8 @@ final class FieldCheck {
   /** The properties whose loss an annotation asks for. */
   private final PropertyNames waived = new PropertyNames();
 
-  /** The properties that are read but never written. */
-  private final PropertyNames unwritten = new PropertyNames();
+  /** The properties that are only read, or only written. */
+  private final PropertyNames oneWay = new PropertyNames();
 
   FieldCheck(Shape shape, ObjectMapper mapper) {
     this.shape = shape;
@@ -65,7 +64,7 @@ final class FieldCheck {
 
   private void noteIfUnwritten(SettableBeanProperty property) {
     if (!shape.written().containsKey(property.getName())) {
-      (property.getMember() != null && waivesItself(property.getMember()) ? waived : unwritten)
+      (property.getMember() != null && waivesItself(property.getMember()) ? waived : oneWay)
           .add(property);
     }
   }
@@ -90,13 +89,16 @@ final class FieldCheck {
     List<SettableBeanProperty> withoutField = new ArrayList<>();
     for (PropertyWriter written : shape.written().values()) {
       SettableBeanProperty read = shape.reader(written.getName());
-      if (read != null || (written instanceof BeanPropertyWriter part && part.isUnwrapping())) {
+      if (read != null || Shape.isReadIndirectly(written)) {
         PropertyNames names = PropertyNames.of(written, read == null ? written : read);
         hidden.removeIf(names::contain);
         if (read != null && all.stream().noneMatch(names::contain)) {
           withoutField.add(read);
         }
-      } else if (isRejectedAsUnknown(written)) {
+        continue;
+      }
+      oneWay.add(written);
+      if (isRejectedAsUnknown(written)) {
         refuse.accept(
             place(written.getName()),
             "it is written, but the mapper fails on it as an unknown property; mark it"
@@ -113,15 +115,26 @@ final class FieldCheck {
                 + " @JsonProperty(access = READ_ONLY) or @JsonIgnore");
       }
     }
+    // A property without a field of its name keeps those of its type. If there are none, it
+    // converts
+    // its value, and may keep any field.
+    List<Class<?>> keptTypes =
+        withoutField.stream().<Class<?>>map(each -> each.getType().getRawClass()).toList();
+    boolean mayKeepAny =
+        keptTypes.stream().anyMatch(kept -> hidden.stream().noneMatch(field -> holds(field, kept)));
     for (Field field : hidden) {
-      // A property without a field of its name may keep any of the others.
-      if (unwritten.contain(field) || withoutField.isEmpty()) {
+      if (oneWay.contain(field)
+          || !(mayKeepAny || keptTypes.stream().anyMatch(kept -> holds(field, kept)))) {
         refuse.accept(
             place(field.getName()),
             "Jackson does not both write and read this field; give it @JsonProperty, or mark it"
                 + " transient or @JsonIgnore if it may be lost");
       }
     }
+  }
+
+  private static boolean holds(Field field, Class<?> type) {
+    return type.isAssignableFrom(field.getType());
   }
 
   private String place(String name) {
@@ -153,7 +166,7 @@ final class FieldCheck {
                 config.introspectClassAnnotations(field.getType()).getClassInfo()))
         || (description.findAnySetterAccessor() != null && isContainer(field.getType()))
         || isCachedHashCode(field)
-        || (!unwritten.contain(field) && isSetUpByConstructor(field));
+        || (!oneWay.contain(field) && isSetUpByConstructor(field));
   }
 
   private boolean isCachedHashCode(Field field) {

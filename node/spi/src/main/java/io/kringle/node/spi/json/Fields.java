@@ -53,7 +53,8 @@ public final class Fields {
         .toList();
   }
 
-  static boolean isJdk(Class<?> type) {
+  /** Returns whether a class belongs to the JDK. */
+  public static boolean isJdk(Class<?> type) {
     String module = type.getModule().getName();
     return module != null && (module.startsWith("java.") || module.startsWith("jdk."));
   }

@@ -96,7 +96,7 @@ final class JsonCodec<T> implements PayloadType<T> {
   private byte[] serialize(@Nullable Object value, @Nullable Origins origins) throws IOException {
     BufferRecycler buffers = writer.getFactory()._getBufferRecycler();
     try (ByteArrayBuilder out = new ByteArrayBuilder(buffers)) {
-      try (JsonGenerator json = new CheckedGenerator(writer, out, origins)) {
+      try (JsonGenerator json = new CheckedGenerator(format, writer, out, origins)) {
         writer.writeValue(json, value);
       }
       return out.getClearAndRelease();

@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import java.lang.reflect.Type;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A Jackson mapper, with what has been learned about each type. Thread-safe. */
@@ -22,6 +23,7 @@ final class JsonFormat {
   final ObjectMapper mapper;
   private final Map<JavaType, JsonCodec<?>> codecs = new ConcurrentHashMap<>();
   private final Map<JavaType, Shape> shapes = new ConcurrentHashMap<>();
+  private final Set<Class<?>> passedSubtypes = ConcurrentHashMap.newKeySet();
 
   private JsonFormat(ObjectMapper mapper) {
     this.mapper = mapper;
@@ -35,6 +37,18 @@ final class JsonFormat {
   <T> JsonCodec<T> codec(Type type) {
     return (JsonCodec<T>)
         codecs.computeIfAbsent(mapper.constructType(type), key -> new JsonCodec<>(key, this));
+  }
+
+  /** Judges a class that is written with a type id, because its base type need not list it. */
+  void checkSubtype(Class<?> type) {
+    if (!passedSubtypes.contains(type)) {
+      if (!Fields.isJdk(type)
+          && !Iterable.class.isAssignableFrom(type)
+          && !Map.class.isAssignableFrom(type)) {
+        codec(type).checkClass();
+      }
+      passedSubtypes.add(type);
+    }
   }
 
   Shape shape(JavaType type) {

@@ -2,13 +2,20 @@ package io.kringle.node.spi.json;
 
 import com.fasterxml.jackson.core.type.WritableTypeId;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,55 +24,99 @@ import org.jspecify.annotations.Nullable;
  * <i>next</i> one. A field is unknown if it is stored but not known.
  *
  * <p>Invariants: the result reads as the next value, and an unknown field stays at its path or, in
- * a list, with an element that equals its own. The result is not read back, so each field that is
- * kept must be one that the class is known not to act on.
+ * a list, with an element that equals its own. Jackson's description of a class usually proves that
+ * it does not act on what is kept. Otherwise the field is <i>in doubt</i>, and the result is read
+ * back.
  */
 final class JsonMerge {
+  /** Each doubtful name costs a merge and a read, if one of them changes the value. */
+  private static final int MAX_DOUBTS = 64;
+
   private final JsonFormat format;
+  private final ClassView view;
   private final ByteArrayOutputStream out;
 
-  /**
-   * Generated object ids are numbered through the whole text, so stored parts cannot be mixed in.
-   */
-  private final boolean hasObjectIds;
+  /** The names of the fields in doubt, and which of them the current attempt keeps. */
+  private final Set<String> doubts = new LinkedHashSet<>();
 
-  private final boolean hasComputedFields;
+  private Predicate<String> trusted = name -> true;
 
   private JsonMerge(JsonFormat format, JsonSpan stored, JsonSpan known, JsonSpan next) {
     this.format = format;
     this.out = new ByteArrayOutputStream(Math.max(stored.size(), next.size()) + 64);
-    List<Shape> shapes =
-        Stream.concat(known.allOrigins(), next.allOrigins())
-            .filter(origin -> !Fields.isJdk(origin) && origin != WritableTypeId.class)
-            .map(origin -> format.shape(format.mapper.constructType(origin)))
-            .toList();
-    hasObjectIds = shapes.stream().anyMatch(Shape::hasObjectIds);
-    hasComputedFields =
-        shapes.stream().anyMatch(each -> each.written().keySet().stream().anyMatch(each::computes));
+    this.view = new ClassView(format, known, next);
   }
 
   static byte[] merge(
       JsonFormat format, JavaType type, JsonSpan stored, JsonSpan known, JsonSpan next) {
     JsonMerge merge = new JsonMerge(format, stored, known, next);
-    merge.mergeParts(stored, known, next, Shape.unwrapped(type));
-    return merge.out.toByteArray();
+    Function<Predicate<String>, byte[]> attempt =
+        trusted -> {
+          merge.trusted = trusted;
+          merge.out.reset();
+          merge.mergeParts(stored, known, next, Shape.unwrapped(type), "");
+          return merge.out.toByteArray();
+        };
+    byte[] merged = attempt.apply(name -> true);
+    return merge.doubts.isEmpty() ? merged : merge.settleDoubts(merged, attempt, type);
   }
 
-  private void mergeValue(JsonSpan stored, JsonSpan known, JsonSpan next, JavaType type) {
-    // A scalar may depend on its neighbours, as a default does. But null or an enum's default is
-    // how a mapper reads a subtype or a constant that it does not know.
-    boolean isSelfContained =
+  /** Drops the doubtful fields that change the value, such as one that an any-setter migrates. */
+  private byte[] settleDoubts(
+      byte[] merged, Function<Predicate<String>, byte[]> attempt, JavaType type) {
+    List<String> names = List.copyOf(doubts);
+    byte[] cautious = attempt.apply(name -> false);
+    Optional<?> wanted = stateOf(cautious, type);
+    // A class that reads the same bytes differently each time settles nothing.
+    if (wanted.equals(stateOf(merged, type)) || !wanted.equals(stateOf(cautious, type))) {
+      return merged;
+    } else if (names.size() > MAX_DOUBTS) {
+      throw new IllegalArgumentException(
+          "one of "
+              + names.size()
+              + " stored fields would override the new value; replace the record whole");
+    }
+    Set<String> harmless = new HashSet<>();
+    for (String name : names) {
+      harmless.add(name);
+      if (!wanted.equals(stateOf(attempt.apply(harmless::contains), type))) {
+        harmless.remove(name);
+      }
+    }
+    return attempt.apply(harmless::contains);
+  }
+
+  private Optional<?> stateOf(byte[] json, JavaType type) {
+    return format
+        .codec(type)
+        .knownPartOf(JsonSpan.of(json, new Origins()))
+        .map(part -> view.identity(part, Shape.unwrapped(type)));
+  }
+
+  private boolean trusts(String name) {
+    doubts.add(name);
+    return trusted.test(name);
+  }
+
+  /** {@code name} is that of the enclosing field. */
+  private void mergeValue(
+      JsonSpan stored, JsonSpan known, JsonSpan next, JavaType type, String name) {
+    // A mapper may read an unknown subtype or constant as null, or as an enum's default.
+    boolean mayHideData =
         known.isObject() || known.isArray()
-            ? !hasObjectIds && (stored.isObject() || stored.isArray())
-            : known.isNull() || (type.isEnumType() && !stored.isNull());
-    if (isSelfContained && known.equals(next)) {
+            ? !view.hasObjectIds
+            : known.isNull() || type.isEnumType();
+    if (mayHideData
+        && known.equals(next)
+        && (view.isKnownPart(stored, known, type) || trusts(name))) {
       stored.writeTo(out);
     } else {
-      mergeParts(stored, known, next, type);
+      mergeParts(stored, known, next, type, name);
     }
   }
 
-  private void mergeParts(JsonSpan stored, JsonSpan known, JsonSpan next, JavaType type) {
+  private void mergeParts(
+      JsonSpan stored, JsonSpan known, JsonSpan next, JavaType type, String name) {
     if (stored.equals(known)) {
       next.writeTo(out);
     } else if (stored.isObject() && known.isObject() && next.isObject()) {
@@ -77,18 +128,24 @@ final class JsonMerge {
       out.write('[');
       elements(next).get(0).writeTo(out);
       out.write(',');
-      mergeValue(last(stored), last(known), last(next), type);
+      mergeValue(last(stored), last(known), last(next), type, name);
       out.write(']');
     } else {
-      mergeList(elements(stored), elements(known), elements(next), Shape.contentOf(type));
+      mergeList(elements(stored), elements(known), elements(next), Shape.contentOf(type), name);
     }
   }
 
   private void mergeObject(JsonSpan stored, JsonSpan known, JsonSpan next, JavaType type) {
-    Shape before = shapeOf(known, type);
-    Shape after = shapeOf(next, type);
+    Shape before = view.shapeOf(known, type);
+    Shape after = view.shapeOf(next, type);
     Map<String, JsonSpan> unmerged = fields(stored);
     Map<String, JsonSpan> knownFields = fields(known);
+    for (String name : List.copyOf(unmerged.keySet())) {
+      if (!knownFields.containsKey(name) && before.converts(name)) {
+        JsonSpan value = unmerged.remove(name);
+        knownName(name, before).ifPresent(other -> unmerged.putIfAbsent(other, value));
+      }
+    }
     int start = open('{');
     for (JsonSpan.Cursor field = next.children(); field.next(); ) {
       separate(start);
@@ -99,9 +156,9 @@ final class JsonMerge {
       if (storedValue == null || knownValue == null) {
         field.value().writeTo(out);
       } else if (before.type().equals(after.type())) {
-        mergeValue(storedValue, knownValue, field.value(), after.typeOf(name));
+        mergeValue(storedValue, knownValue, field.value(), after.typeOf(name), name);
       } else {
-        mergeParts(storedValue, knownValue, field.value(), after.typeOf(name));
+        mergeParts(storedValue, knownValue, field.value(), after.typeOf(name), name);
       }
     }
     for (JsonSpan.Cursor field = stored.children(); !unmerged.isEmpty() && field.next(); ) {
@@ -116,138 +173,50 @@ final class JsonMerge {
     out.write('}');
   }
 
-  private static boolean isHarmless(String name, Shape before, Shape after) {
-    return before.type().equals(after.type())
-        ? !after.converts(name)
-        : !before.reads(name) && !after.reads(name);
+  /** Returns what the class writes for an alias, or for another spelling of a map's key. */
+  private Optional<String> knownName(String name, Shape shape) {
+    if (!shape.type().isMapLikeType()) {
+      return Optional.ofNullable(shape.reader(name)).map(SettableBeanProperty::getName);
+    }
+    String entry = format.mapper.createObjectNode().put(name, "").toString();
+    TypeFactory types = format.mapper.getTypeFactory();
+    return format
+        .codec(
+            types.constructMapType(
+                Map.class, shape.type().getKeyType(), types.constructType(String.class)))
+        .knownPartOf(JsonSpan.of(entry.getBytes(StandardCharsets.UTF_8), new Origins()))
+        .filter(JsonSpan::isObject)
+        .flatMap(map -> fields(map).keySet().stream().findFirst());
   }
 
-  /** The stored elements that the class cannot tell apart. */
-  private static final class Twins {
-    /** Each stored element, followed by its known part. */
-    final List<JsonSpan> pairs = new ArrayList<>(2);
-
-    int inNext;
-    int merged;
-    boolean differ;
-
-    void add(JsonSpan stored, JsonSpan known) {
-      differ |= !pairs.isEmpty() && !pairs.get(0).equals(stored);
-      pairs.add(stored);
-      pairs.add(known);
+  private boolean isHarmless(String name, Shape before, Shape after) {
+    boolean isOfSameClass = before.type().equals(after.type());
+    if (isOfSameClass ? after.converts(name) : before.reads(name) || after.reads(name)) {
+      return false;
     }
-
-    /** If some were removed, nothing tells which. */
-    boolean hasMatch() {
-      return 2 * merged < pairs.size() && !(differ && 2 * inNext < pairs.size());
-    }
+    return !(after.isOpen() || after.reads(name)) || trusts(name);
   }
 
   private void mergeList(
-      List<JsonSpan> stored, List<JsonSpan> known, List<JsonSpan> next, JavaType type) {
-    Map<Object, Twins> byIdentity = new HashMap<>(2 * stored.size());
-    for (int i = 0; i < stored.size(); i++) {
-      JsonSpan element = stored.get(i);
-      // The positions differ if the class sorts, filters or hashes its elements.
-      JsonSpan part =
-          i < known.size() && isKnownPart(element, known.get(i), type)
-              ? known.get(i)
-              : format.codec(type).knownPartOf(element).orElse(null);
-      if (part != null) {
-        byIdentity.computeIfAbsent(identity(part, type), none -> new Twins()).add(element, part);
-      }
-    }
-    List<@Nullable Twins> matches = new ArrayList<>(next.size());
-    for (JsonSpan element : next) {
-      Twins twins = byIdentity.get(identity(element, type));
-      matches.add(twins);
-      if (twins != null) {
-        twins.inNext++;
-      }
-    }
+      List<JsonSpan> stored,
+      List<JsonSpan> known,
+      List<JsonSpan> next,
+      JavaType type,
+      String name) {
+    ListMatch.@Nullable Element[] matches = ListMatch.of(stored, known, next, type, view);
     int start = open('[');
     for (int i = 0; i < next.size(); i++) {
       separate(start);
-      Twins twins = matches.get(i);
-      if (twins != null && twins.hasMatch()) {
-        int pair = 2 * twins.merged++;
-        mergeValue(twins.pairs.get(pair), twins.pairs.get(pair + 1), next.get(i), type);
-      } else {
+      ListMatch.Element match = matches[i];
+      if (match == null) {
         next.get(i).writeTo(out);
+      } else if (!view.hasObjectIds && match.known().equals(next.get(i))) {
+        match.stored().writeTo(out);
+      } else {
+        mergeParts(match.stored(), match.known(), next.get(i), type, name);
       }
     }
     out.write(']');
-  }
-
-  /**
-   * Returns true only if stored JSON is the known one, plus fields that the class does not read.
-   */
-  private boolean isKnownPart(JsonSpan stored, JsonSpan known, JavaType type) {
-    if (stored.equals(known)) {
-      return true;
-    } else if (stored.isObject() ? !known.isObject() : !stored.isArray() || !known.isArray()) {
-      return false;
-    }
-    Shape shape = stored.isObject() ? shapeOf(known, type) : null;
-    JsonSpan.Cursor wanted = known.children();
-    boolean isWanting = wanted.next();
-    for (JsonSpan.Cursor child = stored.children(); child.next(); ) {
-      if (!isWanting || !child.hasSameName(wanted)) {
-        if (shape == null || shape.bean() == null || shape.reads(child.name())) {
-          return false;
-        }
-      } else if (child.hasSameValue(wanted)
-          || isKnownPart(
-              child.value(),
-              wanted.value(),
-              shape == null ? Shape.contentOf(type) : shape.typeOf(child.name()))) {
-        isWanting = wanted.next();
-      } else {
-        return false;
-      }
-    }
-    return !isWanting;
-  }
-
-  /**
-   * Returns an object that is equal for equal elements. It omits computed fields, because one such
-   * as an age may differ between two writes.
-   */
-  private Object identity(JsonSpan json, JavaType type) {
-    if (!hasComputedFields || !(json.isObject() || json.isArray())) {
-      return json;
-    }
-    Shape shape = json.isObject() ? shapeOf(json, type) : null;
-    List<@Nullable Object> parts = new ArrayList<>();
-    parts.add(shape == null || shape.bean() == null ? json.isObject() : json.origin());
-    for (JsonSpan.Cursor child = json.children(); child.next(); ) {
-      String name = shape == null ? "" : child.name();
-      if (shape == null) {
-        parts.add(identity(child.value(), Shape.contentOf(type)));
-      } else if (!shape.computes(name)) {
-        parts.add(name);
-        parts.add(identity(child.value(), shape.typeOf(name)));
-      }
-    }
-    return parts;
-  }
-
-  /** Takes the class from what was written, and its type arguments from what is declared. */
-  private Shape shapeOf(JsonSpan object, JavaType declared) {
-    Class<?> origin = object.origin();
-    TypeFactory types = format.mapper.getTypeFactory();
-    if (origin == null) {
-      return format.shape(TypeFactory.unknownType());
-    } else if (declared.hasRawClass(origin)
-        || (declared.isMapLikeType() && declared.isTypeOrSuperTypeOf(origin))) {
-      return format.shape(declared);
-    }
-    return format.shape(
-        Map.class.isAssignableFrom(origin)
-            ? types.constructType(Map.class)
-            : declared.hasGenericTypes() && declared.isTypeOrSuperTypeOf(origin)
-                ? types.constructSpecializedType(declared, origin, true)
-                : types.constructType(origin));
   }
 
   private int open(char bracket) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * are. A merge copies and compares far more than it changes, and three {@code JsonNode} trees would
  * cost more than the rest of an update.
  */
-final class JsonSpan {
+final class JsonSpan implements Comparable<JsonSpan> {
   private static final JsonFactory STANDARD = DefaultMapper.INSTANCE.getFactory();
 
   private final Text text;
@@ -104,6 +104,12 @@ final class JsonSpan {
   public boolean equals(@Nullable Object other) {
     return other instanceof JsonSpan span
         && Arrays.equals(text.bytes, from, to, span.text.bytes, span.from, span.to);
+  }
+
+  /** Lets a hash table cope with forged collisions. */
+  @Override
+  public int compareTo(JsonSpan other) {
+    return Arrays.compare(text.bytes, from, to, other.text.bytes, other.from, other.to);
   }
 
   @Override

@@ -1,6 +1,9 @@
 package io.kringle.node.spi.json;
 
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
@@ -11,6 +14,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.deser.impl.ObjectIdValueProperty;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.util.LinkedHashMap;
@@ -22,9 +27,13 @@ import org.jspecify.annotations.Nullable;
  * serializer of its own.
  *
  * @param bean null unless the type is read property by property
+ * @param isOpen whether code of the application may read fields that are not listed
  */
 record Shape(
-    JavaType type, @Nullable BeanDeserializerBase bean, Map<String, PropertyWriter> written) {
+    JavaType type,
+    @Nullable BeanDeserializerBase bean,
+    Map<String, PropertyWriter> written,
+    boolean isOpen) {
 
   static Shape of(JavaType type, ObjectMapper mapper) {
     Map<String, PropertyWriter> written = new LinkedHashMap<>();
@@ -32,11 +41,28 @@ record Shape(
       serializer(type, mapper)
           .properties()
           .forEachRemaining(property -> written.put(property.getName(), property));
-      return new Shape(
-          type, deserializer(type, mapper) instanceof BeanDeserializerBase b ? b : null, written);
+      return deserializer(type, mapper) instanceof BeanDeserializerBase bean
+          ? new Shape(
+              type,
+              bean,
+              written,
+              hasAnySetter(type, mapper) || bean.getValueInstantiator().canCreateUsingDelegate())
+          : new Shape(type, null, written, true);
     } catch (JsonMappingException notBothWays) {
-      return new Shape(type, null, written);
+      return new Shape(type, null, written, true);
     }
+  }
+
+  /** A builder or a creator's parameter may be one too. */
+  private static boolean hasAnySetter(JavaType type, ObjectMapper mapper) {
+    BeanDescription description = mapper.getDeserializationConfig().introspect(type);
+    return description.findAnySetterAccessor() != null
+        || description.findPOJOBuilder() != null
+        || description.findProperties().stream()
+            .anyMatch(
+                each ->
+                    each.hasConstructorParameter()
+                        && each.getConstructorParameter().hasAnnotation(JsonAnySetter.class));
   }
 
   static JsonSerializer<Object> serializer(JavaType type, ObjectMapper mapper)
@@ -68,9 +94,21 @@ record Shape(
     return type.isMapLikeType() || type.isTypeOrSubTypeOf(JsonNode.class) || reader(name) != null;
   }
 
-  /** Returns whether a field is written but not read, such as that of a helper getter. */
+  /** Returns whether a field is no part of the state: a helper getter's, or a generated id. */
   boolean computes(String name) {
-    return bean != null && written.containsKey(name) && reader(name) == null;
+    PropertyWriter property = written.get(name);
+    return property == null
+        ? reader(name) instanceof ObjectIdValueProperty
+        : bean != null && reader(name) == null && !isReadIndirectly(property);
+  }
+
+  /** Jackson does not list an unwrapped property, or one with an external type id, as read. */
+  static boolean isReadIndirectly(PropertyWriter property) {
+    return property instanceof BeanPropertyWriter writer
+        && (writer.isUnwrapping()
+            || (writer.getTypeSerializer() != null
+                && writer.getTypeSerializer().getTypeInclusion()
+                    == JsonTypeInfo.As.EXTERNAL_PROPERTY));
   }
 
   /**

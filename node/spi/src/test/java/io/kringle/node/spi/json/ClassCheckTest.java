@@ -6,13 +6,17 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,8 +74,46 @@ final class ClassCheckTest {
 
   record ByRecord(Map<Offer, Integer> counts) {}
 
+  record Sku(String code) {}
+
+  record Stock(Map<Sku, Integer> counts) {}
+
+  record Ranking(SortedSet<Sku> best) {}
+
+  record Flags(BitSet bits) {}
+
+  record Visits(LongAdder count) {}
+
+  static final class Holder {
+    private String fullName;
+    private long balance;
+
+    public String getName() {
+      return fullName;
+    }
+
+    public void setName(String name) {
+      fullName = name;
+    }
+  }
+
+  record User(String mail, String password) {
+    User {
+      if (!mail.contains("@")) {
+        throw new IllegalArgumentException("no address");
+      }
+      password = "hash" + password.hashCode();
+    }
+  }
+
   static Stream<Arguments> faults() {
     return Stream.of(
+        arguments(Stock.class, "Stock.counts"),
+        arguments(Ranking.class, "Ranking.best"),
+        arguments(Flags.class, "Flags.bits"),
+        arguments(Visits.class, "Visits.count"),
+        arguments(Holder.class, "Holder.balance"),
+        arguments(User.class, "User.password"),
         arguments(Account.class, "Account.failures"),
         arguments(History.class, "History.events"),
         arguments(Login.class, "Login.password"),
@@ -100,6 +142,21 @@ final class ClassCheckTest {
   void refusesAValueThatHappensToLoseNothing() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> PayloadTypes.DEFAULT.of(Wallet.class).write(new Wallet(Map.of())));
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS)
+  interface Event {}
+
+  static final class Paid implements Event {
+    public int amount;
+    private String receipt;
+  }
+
+  @Test
+  void judgesASubtypeThatNothingListsWhenItIsFirstWritten() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> PayloadTypes.DEFAULT.of(Event.class).write(new Paid()))
+        .withMessageContaining("Paid.receipt");
   }
 
   static final class Shelf {

@@ -4,6 +4,8 @@ import static io.kringle.node.spi.json.Json.bytes;
 import static io.kringle.node.spi.json.Json.update;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import io.kringle.TypeToken;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -42,6 +44,29 @@ final class ListElementsTest {
         .isEqualTo("[{'sku':2},{'sku':1,'x':1},{'sku':1,'x':2},{'sku':1}]");
     assertThat(changeTo(twins, 1)).isEqualTo("[{'sku':1}]");
     assertThat(changeTo(twins.replace('2', '1'), 1)).isEqualTo("[{'sku':1,'x':1}]");
+  }
+
+  @Test
+  void anElementThatIsEditedToEqualAnotherDoesNotTakeItsFields() {
+    assertThat(changeTo("[{'sku':1,'x':1},{'sku':2,'x':2}]", 2, 2))
+        .isEqualTo("[{'sku':2},{'sku':2,'x':2}]");
+  }
+
+  @JsonIdentityInfo(generator = ObjectIdGenerators.IntSequenceGenerator.class)
+  static final class Part {
+    public int sku;
+  }
+
+  @Test
+  void aGeneratedIdDoesNotMakeAnElementCountAsChanged() {
+    PayloadType<List<Part>> type = PayloadTypes.DEFAULT.of(new TypeToken<List<Part>>() {});
+
+    assertThat(
+            update(
+                type,
+                "[{'@id':1,'sku':1,'x':1},{'@id':2,'sku':2,'x':2}]",
+                old -> old.subList(1, 2)))
+        .isEqualTo("[{'@id':1,'sku':2,'x':2}]");
   }
 
   record Sorted(List<Line> lines) {

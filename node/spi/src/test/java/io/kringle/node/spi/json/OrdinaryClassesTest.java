@@ -8,6 +8,8 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -193,6 +195,15 @@ final class OrdinaryClassesTest {
     }
   }
 
+  static final class Envelope {
+    @JsonTypeInfo(
+        use = JsonTypeInfo.Id.NAME,
+        include = JsonTypeInfo.As.EXTERNAL_PROPERTY,
+        property = "kind")
+    @JsonSubTypes(@JsonSubTypes.Type(Email.class))
+    public Object body = new Email("a@b");
+  }
+
   static Stream<Object> values() {
     Customer customer = new Customer();
     customer.purchases.add(new Purchase());
@@ -211,6 +222,7 @@ final class OrdinaryClassesTest {
             new int[] {1}),
         customer,
         new Bean(),
+        new Envelope(),
         new Built("a"),
         new Derived("a"));
   }

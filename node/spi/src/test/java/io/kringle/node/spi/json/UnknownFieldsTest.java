@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnore;
@@ -23,6 +24,7 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -184,6 +186,49 @@ final class UnknownFieldsTest {
         .isEqualTo("{'first':'Eve','role':'r','secret':'s'}");
     assertThat(update(Renamed.class, "{'mail':'old','x':1}", old -> new Renamed("a", "new")))
         .isEqualTo("{'billing':'a','email':'new','x':1}");
+  }
+
+  static final class Migrating {
+    public String name;
+
+    @JsonAnySetter
+    public void other(String field, String value) {
+      name = field.equals("legacy") ? value : name;
+    }
+  }
+
+  record Cart(boolean isClosed, List<Address> items) {
+    Cart {
+      items = isClosed ? List.of() : items;
+    }
+  }
+
+  @Test
+  void dropsOnlyWhatWouldOverrideTheNewValueThroughTheClassesOwnCode() {
+    Migrating next = new Migrating();
+    next.name = "new";
+
+    assertThat(update(Migrating.class, "{'x':'1','legacy':'old','y':'2'}", old -> next))
+        .isEqualTo("{'name':'new','x':'1','y':'2'}");
+    assertThat(
+            update(
+                Cart.class,
+                "{'isClosed':true,'items':[{'city':'A'}],'x':1}",
+                old -> new Cart(false, old.items())))
+        .isEqualTo("{'isClosed':false,'items':[],'x':1}");
+  }
+
+  record Route(@JsonAlias("from") Address start, Map<Instant, Address> stops) {}
+
+  @Test
+  void matchesAnAliasOrAnotherSpellingOfAKey() {
+    String stored =
+        "{'from':{'city':'A','x':1},'stops':{'1970-01-01T00:00:00.000Z':{'city':'A','x':2}}}";
+    Route next = new Route(new Address("B"), Map.of(Instant.EPOCH, new Address("C")));
+
+    assertThat(update(Route.class, stored, old -> next))
+        .isEqualTo(
+            "{'start':{'city':'B','x':1},'stops':{'1970-01-01T00:00:00Z':{'city':'C','x':2}}}");
   }
 
   sealed interface Payment {}
