@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * item 85). Not thread-safe.
  */
 final class HashingCost {
-  private static final long MAX_CALLS = 10_000_000;
+  /** About a second. */
+  private static final long MAX_CALLS = 100_000_000;
 
   private final IdentityHashMap<Object, Long> costs = new IdentityHashMap<>();
 

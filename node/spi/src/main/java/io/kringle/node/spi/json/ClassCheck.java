@@ -90,7 +90,8 @@ final class ClassCheck {
   private void judge(JavaType type, String place) throws JsonMappingException {
     JsonDeserializer<?> reader = Shape.deserializer(type, mapper);
     JsonSerializer<Object> writer = Shape.serializer(type, mapper);
-    boolean isPolymorphic = visitSubtypes(type, place);
+    boolean isPolymorphic = mapper.getDeserializationConfig().findTypeDeserializer(type) != null;
+    boolean hasSubtypes = isPolymorphic && visitSubtypes(type, place);
     Class<?> raw = type.getRawClass();
     if (reader instanceof ContainerDeserializerBase<?>
         || reader instanceof ReferenceTypeDeserializer<?>) {
@@ -124,7 +125,9 @@ final class ClassCheck {
         if (isObject) {
           judgeBean(format.shape(type), bean, writer);
         }
-      } else if (!isPolymorphic && !(ClassUtil.isNonStaticInnerClass(raw) && visited.size() > 1)) {
+      } else if (!hasSubtypes
+          && !type.isAbstract()
+          && !(ClassUtil.isNonStaticInnerClass(raw) && visited.size() > 1)) {
         refuse(
             place,
             "Jackson cannot create "
@@ -193,12 +196,10 @@ final class ClassCheck {
         : creators.canInstantiate();
   }
 
-  /** Returns false if the JSON does not name the class of a value. */
-  private boolean visitSubtypes(JavaType type, String place) throws JsonMappingException {
+  /** Returns false if no subtype is listed. */
+  private boolean visitSubtypes(JavaType type, String place) {
     DeserializationConfig config = mapper.getDeserializationConfig();
-    if (config.findTypeDeserializer(type) == null) {
-      return false;
-    }
+    boolean isListed = false;
     for (NamedType subtype :
         config
             .getSubtypeResolver()
@@ -206,9 +207,10 @@ final class ClassCheck {
                 config, config.introspectClassAnnotations(type).getClassInfo())) {
       if (!type.hasRawClass(subtype.getType()) && type.isTypeOrSuperTypeOf(subtype.getType())) {
         visit(mapper.constructType(subtype.getType()), place);
+        isListed = true;
       }
     }
-    return true;
+    return isListed;
   }
 
   private void judgeBean(Shape shape, BeanDeserializerBase bean, JsonSerializer<Object> writer) {

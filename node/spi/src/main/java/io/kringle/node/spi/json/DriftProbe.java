@@ -25,8 +25,8 @@ import java.util.Set;
 // Justification for the broad catches: the class may reject a sample in any way.
 @SuppressWarnings("IllegalCatch")
 final class DriftProbe {
-  /** One passes for a number, and one for an address, a name or a password. */
-  private static final List<String> TEXTS = List.of("1", "Sample1@example.com");
+  /** One passes for a number, and one for an address or a password, and needs escaping. */
+  private static final List<String> TEXTS = List.of("1", "Sample&1@example.com");
 
   private final ObjectMapper mapper;
   private final JsonDeserializer<?> reader;
