@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,17 +19,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckedGenerator extends JsonGeneratorDelegate {
   private final StreamReadConstraints limits;
-  private final JsonFormat format;
+  private final Consumer<Class<?>> subtypeCheck;
   private final ByteArrayBuilder out;
   private final @Nullable Origins origins;
   private boolean startsWrapper;
 
   CheckedGenerator(
-      JsonFormat format, ObjectWriter writer, ByteArrayBuilder out, @Nullable Origins origins)
+      ObjectWriter writer,
+      ByteArrayBuilder out,
+      Consumer<Class<?>> subtypeCheck,
+      @Nullable Origins origins)
       throws IOException {
     super(writer.createGenerator(out), false);
     this.limits = writer.getFactory().streamReadConstraints();
-    this.format = format;
+    this.subtypeCheck = subtypeCheck;
     this.out = out;
     this.origins = origins;
   }
@@ -79,7 +83,7 @@ final class CheckedGenerator extends JsonGeneratorDelegate {
   @Override
   public WritableTypeId writeTypePrefix(WritableTypeId id) throws IOException {
     if (id.forValue != null) {
-      format.checkSubtype(id.forValue.getClass());
+      subtypeCheck.accept(id.forValue.getClass());
     }
     startsWrapper =
         id.include == WritableTypeId.Inclusion.WRAPPER_ARRAY

@@ -56,14 +56,12 @@ final class ClassCheck {
           JsonIncludeProperties.class,
           JsonIdentityReference.class);
 
-  private final JsonFormat format;
   private final ObjectMapper mapper;
   private final Set<JavaType> visited = new HashSet<>();
   private final Set<String> faults = new LinkedHashSet<>();
 
-  ClassCheck(JavaType type, JsonFormat format) {
-    this.format = format;
-    this.mapper = format.mapper;
+  ClassCheck(JavaType type, ObjectMapper mapper) {
+    this.mapper = mapper;
     visit(type, type.getRawClass().getSimpleName());
   }
 
@@ -83,7 +81,7 @@ final class ClassCheck {
         judge(type, place);
       }
     } catch (JsonMappingException undefined) {
-      refuse(place, JsonCodec.reason(undefined));
+      refuse(place, MalformedEntityException.reason(undefined));
     }
   }
 
@@ -109,7 +107,7 @@ final class ClassCheck {
           raw.getSimpleName()
               + " is abstract; give it @JsonTypeInfo, or make it a sealed interface of records");
     } else if (reader instanceof BeanDeserializerBase bean && Fields.isJdk(raw)) {
-      Shape shape = format.shape(type);
+      Shape shape = Shape.of(type, mapper);
       if (!type.isThrowable()
           && !bean.getValueInstantiator().canCreateFromString()
           && shape.written().keySet().stream().noneMatch(shape::reads)) {
@@ -123,7 +121,7 @@ final class ClassCheck {
       boolean isObject = writer instanceof BeanSerializerBase || isEmptyBean(writer);
       if (canCreate(bean.getValueInstantiator(), isObject)) {
         if (isObject) {
-          judgeBean(format.shape(type), bean, writer);
+          judgeBean(Shape.of(type, mapper), bean, writer);
         }
       } else if (!hasSubtypes
           && !type.isAbstract()
@@ -161,7 +159,7 @@ final class ClassCheck {
               + key.getRawClass().getSimpleName()
               + " a @JsonValue");
     } else if (Fields.extendsJdkCollection(raw)) {
-      new FieldCheck(format.shape(type), mapper).report(this::refuse);
+      new FieldCheck(Shape.of(type, mapper), mapper).report(this::refuse);
     }
   }
 

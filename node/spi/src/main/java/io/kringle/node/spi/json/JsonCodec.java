@@ -1,13 +1,13 @@
 package io.kringle.node.spi.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.BufferRecycler;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import static io.kringle.node.spi.json.MalformedEntityException.reason;
+
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -24,22 +24,14 @@ final class JsonCodec<T> implements PayloadType<T> {
   private final JsonFormat format;
   private final ObjectReader reader;
   private final ObjectWriter writer;
-  private volatile @Nullable ClassCheck check;
+  private volatile boolean hasPassed;
 
-  JsonCodec(JavaType type, JsonFormat format) {
-    this.type = type;
+  JsonCodec(Type type, JsonFormat format) {
+    this.type = format.mapper.constructType(type);
     this.format = format;
     this.reader =
-        format.mapper.readerFor(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-    Class<?> raw = type.getRawClass();
-    // Sealed types and the elements of a generic type get their type ids only from the declared
-    // type.
-    this.writer =
-        type.hasGenericTypes()
-                || type.isArrayType()
-                || (raw.isSealed() && SealedTypes.hasTypeId(raw, format.mapper))
-            ? format.mapper.writerFor(type)
-            : format.mapper.writer();
+        format.mapper.readerFor(this.type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    this.writer = format.writerFor(this.type);
   }
 
   @Override
@@ -65,12 +57,10 @@ final class JsonCodec<T> implements PayloadType<T> {
 
   @Override
   public void checkClass() {
-    ClassCheck known = check;
-    if (known == null) {
-      known = new ClassCheck(type, format);
-      check = known;
+    if (!hasPassed) {
+      format.checkClass(type);
+      hasPassed = true;
     }
-    known.requirePassed();
   }
 
   @Override
@@ -82,26 +72,13 @@ final class JsonCodec<T> implements PayloadType<T> {
     Objects.requireNonNull(value, "the value is null");
     checkClass();
     try {
-      byte[] json = serialize(value, origins);
+      byte[] json = format.serialize(writer, value, origins);
       if (Arrays.equals(json, NULL)) {
         throw new IOException("the value cannot be encoded, because its JSON form is null");
       }
       return json;
     } catch (IOException e) {
       throw new IllegalArgumentException(name() + " cannot be written as JSON: " + reason(e), e);
-    }
-  }
-
-  /** Does what {@link ObjectWriter#writeValueAsBytes} does, through a {@link CheckedGenerator}. */
-  private byte[] serialize(@Nullable Object value, @Nullable Origins origins) throws IOException {
-    BufferRecycler buffers = writer.getFactory()._getBufferRecycler();
-    try (ByteArrayBuilder out = new ByteArrayBuilder(buffers)) {
-      try (JsonGenerator json = new CheckedGenerator(format, writer, out, origins)) {
-        writer.writeValue(json, value);
-      }
-      return out.getClearAndRelease();
-    } finally {
-      buffers.releaseToPool();
     }
   }
 
@@ -112,7 +89,7 @@ final class JsonCodec<T> implements PayloadType<T> {
     try {
       Origins origins = new Origins();
       // Read again, because the application may have mutated the object that it got.
-      byte[] known = serialize(read(stored), origins);
+      byte[] known = format.serialize(writer, read(stored), origins);
       return Arrays.equals(known, stored)
           ? written
           : JsonMerge.merge(
@@ -132,22 +109,7 @@ final class JsonCodec<T> implements PayloadType<T> {
     }
   }
 
-  /** Returns stored JSON as this type writes it; empty if the type cannot read or write it. */
-  Optional<JsonSpan> knownPartOf(JsonSpan stored) {
-    try {
-      Origins origins = new Origins();
-      return Optional.of(JsonSpan.of(serialize(stored.readWith(reader), origins), origins));
-    } catch (IOException | RuntimeException mismatch) {
-      return Optional.empty();
-    }
-  }
-
   private String name() {
     return type.hasGenericTypes() ? type.toCanonical() : type.getRawClass().getSimpleName();
-  }
-
-  /** Drops Jackson's second line, which describes the source. */
-  static String reason(Throwable e) {
-    return Objects.requireNonNullElse(e.getMessage(), e.toString()).lines().findFirst().orElse("");
   }
 }

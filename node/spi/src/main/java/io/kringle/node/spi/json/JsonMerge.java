@@ -88,8 +88,7 @@ final class JsonMerge {
 
   private Optional<?> stateOf(byte[] json, JavaType type) {
     return format
-        .codec(type)
-        .knownPartOf(JsonSpan.of(json, new Origins()))
+        .knownPartOf(JsonSpan.of(json, new Origins()), type)
         .map(part -> view.identity(part, Shape.unwrapped(type)));
   }
 
@@ -180,11 +179,11 @@ final class JsonMerge {
     }
     String entry = format.mapper.createObjectNode().put(name, "").toString();
     TypeFactory types = format.mapper.getTypeFactory();
+    JavaType keys =
+        types.constructMapType(
+            Map.class, shape.type().getKeyType(), types.constructType(String.class));
     return format
-        .codec(
-            types.constructMapType(
-                Map.class, shape.type().getKeyType(), types.constructType(String.class)))
-        .knownPartOf(JsonSpan.of(entry.getBytes(StandardCharsets.UTF_8), new Origins()))
+        .knownPartOf(JsonSpan.of(entry.getBytes(StandardCharsets.UTF_8), new Origins()), keys)
         .filter(JsonSpan::isObject)
         .flatMap(map -> fields(map).keySet().stream().findFirst());
   }

@@ -48,7 +48,7 @@ final class ListMatch {
       JsonSpan part =
           i < known.size() && view.isKnownPart(element, known.get(i), type)
               ? known.get(i)
-              : view.format.codec(type).knownPartOf(element).orElse(null);
+              : view.format.knownPartOf(element, type).orElse(null);
       if (part != null) {
         byIdentity
             .computeIfAbsent(

@@ -66,6 +66,6 @@ public record PayloadTypes(Optional<KringleCodec> codec) {
         codec
             .map(jackson -> JsonFormat.of(((JacksonCodec) jackson).mapper()))
             .orElse(JsonFormat.DEFAULT);
-    return format.codec(type);
+    return new JsonCodec<>(type, format);
   }
 }

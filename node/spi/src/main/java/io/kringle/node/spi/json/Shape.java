@@ -120,7 +120,10 @@ record Shape(
   }
 
   private boolean isWriteOnly(@Nullable SettableBeanProperty property) {
-    JsonProperty declared = property == null ? null : property.getAnnotation(JsonProperty.class);
+    if (property == null) {
+      return false;
+    }
+    JsonProperty declared = property.getAnnotation(JsonProperty.class);
     return declared != null
         && declared.access() == JsonProperty.Access.WRITE_ONLY
         && Fields.of(type.getRawClass()).stream().anyMatch(PropertyNames.of(property)::contain);

@@ -134,7 +134,7 @@ final class ClassCheckTest {
 
   private static void assertRefused(JsonFormat format, Class<?> type, String fault) {
     assertThatIllegalArgumentException()
-        .isThrownBy(format.codec(type)::checkClass)
+        .isThrownBy(new JsonCodec<>(type, format)::checkClass)
         .withMessageContainingAll(fault, "would not read back");
   }
 

@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Date;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -65,15 +66,15 @@ final class JsonCodecTest {
                 JsonInclude.Value.construct(JsonInclude.Include.NON_EMPTY, null))
             .enable(SerializationFeature.INDENT_OUTPUT)
             .build();
-    Event event = new Event(List.of(), new Date(1));
+    Event event = new Event(List.of(), Date.from(Instant.EPOCH));
 
-    assertThat(JsonFormat.of(mapper).codec(Event.class).write(event))
+    assertThat(new JsonCodec<>(Event.class, JsonFormat.of(mapper)).write(event))
         .isEqualTo(mapper.writeValueAsBytes(event));
   }
 
   @Test
   void strictMapperRejectsUnknownFields() {
-    PayloadType<Profile> strict = JsonFormat.of(new ObjectMapper()).codec(Profile.class);
+    PayloadType<Profile> strict = new JsonCodec<>(Profile.class, JsonFormat.of(new ObjectMapper()));
 
     assertThatThrownBy(() -> strict.read(bytes("{'name':'eve','admin':true}")))
         .isInstanceOf(MalformedEntityException.class)

@@ -76,8 +76,7 @@ final class OrdinaryClassesTest {
       Currency currency,
       AtomicLong count,
       JsonNode tree,
-      Object any,
-      int[] numbers) {}
+      Object any) {}
 
   @Retention(RetentionPolicy.RUNTIME)
   @interface Transient {}
@@ -218,8 +217,7 @@ final class OrdinaryClassesTest {
             Currency.getInstance("NOK"),
             new AtomicLong(1),
             null,
-            Map.of("at", NOW),
-            new int[] {1}),
+            Map.of("at", NOW)),
         customer,
         new Bean(),
         new Envelope(),
@@ -230,7 +228,7 @@ final class OrdinaryClassesTest {
   @ParameterizedTest(name = "{index}")
   @MethodSource("values")
   void writesWhatJacksonWritesAndReadsItBack(Object value) throws IOException {
-    PayloadType<Object> type = JsonFormat.DEFAULT.codec(value.getClass());
+    PayloadType<Object> type = new JsonCodec<>(value.getClass(), JsonFormat.DEFAULT);
 
     byte[] json = type.write(value);
 

@@ -106,7 +106,7 @@ final class SealedTypesTest {
 
   @Test
   void aStrictMapperReadsAValueWithATypeIdAsItsRecord() {
-    PayloadType<Card> cards = JsonFormat.of(new ObjectMapper()).codec(Card.class);
+    PayloadType<Card> cards = new JsonCodec<>(Card.class, JsonFormat.of(new ObjectMapper()));
     assertThat(cards.read(PAYMENTS.write(new Card("1")))).isEqualTo(new Card("1"));
   }
 }

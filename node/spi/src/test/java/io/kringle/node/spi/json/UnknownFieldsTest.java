@@ -81,7 +81,7 @@ final class UnknownFieldsTest {
   }
 
   private static <T> PayloadType<T> codec(JsonMapper.Builder mapper, Class<T> type) {
-    return JsonFormat.of(mapper.build()).codec(type);
+    return new JsonCodec<>(type, JsonFormat.of(mapper.build()));
   }
 
   @Test
@@ -152,7 +152,7 @@ final class UnknownFieldsTest {
   void readsAsTheNewValueWhicheverVersionWroteBefore(@ForAll("histories") List<Object> history) {
     byte[] stored = bytes("{'note':1.50}");
     for (Object value : history) {
-      PayloadType<Object> type = JsonFormat.DEFAULT.codec(value.getClass());
+      PayloadType<Object> type = new JsonCodec<>(value.getClass(), JsonFormat.DEFAULT);
       // Other versions may have stored a field under both of its names, which Jackson can reject.
       byte[] previous = stored;
       if (catchThrowable(() -> type.read(previous)) != null) {
