@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * item 85). Not thread-safe.
  */
 final class HashingCost {
-  /** About a second. */
-  private static final long MAX_CALLS = 100_000_000;
+  private static final long MAX_CALLS = 10_000_000;
 
   private final IdentityHashMap<Object, Long> costs = new IdentityHashMap<>();
 
