@@ -64,7 +64,12 @@ public final class DefaultMapper {
   public static ObjectMapper lossless(ObjectMapper original) {
     ObjectMapper mapper =
         withSealedTypes(original)
-            .registerModules(new IsoTimes(), new Jdk8Module(), untypedNumbers(), orderedSets())
+            .registerModules(
+                new IsoTimes(),
+                new PreciseTimestamps(),
+                new Jdk8Module(),
+                untypedNumbers(),
+                orderedSets())
             .setDateFormat(new StdDateFormat())
             .setDefaultPropertyInclusion(JsonInclude.Value.empty())
             .disable(SerializationFeature.INDENT_OUTPUT)

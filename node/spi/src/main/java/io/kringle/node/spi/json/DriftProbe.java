@@ -48,13 +48,12 @@ final class DriftProbe {
     for (String text : TEXTS) {
       ObjectNode sample = mapper.createObjectNode();
       properties.forEach((name, type) -> addSample(sample, name, type, text));
-      if (sample.isEmpty() || tryOut(sample)) {
-        break;
+      if (!sample.isEmpty() && !tryOut(sample)) {
+        // One setter that rejects its value must not hide the others.
+        sample
+            .properties()
+            .forEach(one -> tryOut(sample.objectNode().set(one.getKey(), one.getValue())));
       }
-      // One setter that rejects its value must not hide the others.
-      sample
-          .properties()
-          .forEach(one -> tryOut(sample.objectNode().set(one.getKey(), one.getValue())));
     }
     return drifting;
   }

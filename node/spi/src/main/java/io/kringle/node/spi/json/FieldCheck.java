@@ -116,15 +116,16 @@ final class FieldCheck {
       }
     }
     // A property without a field of its name keeps those of its type. If there are none, it
-    // converts
-    // its value, and may keep any field.
+    // converts its value, and keeps one field of another type.
     List<Class<?>> keptTypes =
         withoutField.stream().<Class<?>>map(each -> each.getType().getRawClass()).toList();
-    boolean mayKeepAny =
-        keptTypes.stream().anyMatch(kept -> hidden.stream().noneMatch(field -> holds(field, kept)));
+    long converting =
+        keptTypes.stream().filter(kept -> hidden.stream().noneMatch(f -> holds(f, kept))).count();
+    List<Field> unexplained =
+        hidden.stream().filter(f -> keptTypes.stream().noneMatch(kept -> holds(f, kept))).toList();
     for (Field field : hidden) {
       if (oneWay.contain(field)
-          || !(mayKeepAny || keptTypes.stream().anyMatch(kept -> holds(field, kept)))) {
+          || (unexplained.size() > converting && unexplained.contains(field))) {
         refuse.accept(
             place(field.getName()),
             "Jackson does not both write and read this field; give it @JsonProperty, or mark it"

@@ -73,7 +73,7 @@ final class JsonFormat {
       Origins origins = new Origins();
       Object value = stored.readWith(mapper.readerFor(type));
       return Optional.of(JsonSpan.of(serialize(writerFor(type), value, origins), origins));
-    } catch (IOException | RuntimeException mismatch) {
+    } catch (IOException | RuntimeException | StackOverflowError mismatch) {
       return Optional.empty();
     }
   }

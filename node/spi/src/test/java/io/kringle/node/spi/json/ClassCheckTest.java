@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.time.Instant;
@@ -106,8 +107,42 @@ final class ClassCheckTest {
     }
   }
 
+  static final class Price {
+    private long cents;
+    private long discount;
+
+    public String getAmount() {
+      return Long.toString(cents);
+    }
+
+    public void setAmount(String amount) {
+      cents = Long.parseLong(amount);
+    }
+  }
+
+  record Comment(String text) {
+    Comment {
+      text = text.replace("&", "&amp;");
+    }
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+  @JsonSubTypes(@JsonSubTypes.Type(Refund.class))
+  interface Payment {}
+
+  static final class Refund implements Payment {
+    public final long cents;
+
+    Refund(long cents, boolean isDebt) {
+      this.cents = isDebt ? -cents : cents;
+    }
+  }
+
   static Stream<Arguments> faults() {
     return Stream.of(
+        arguments(Price.class, "Price.discount"),
+        arguments(Comment.class, "Comment.text"),
+        arguments(Payment.class, "cannot create Refund"),
         arguments(Stock.class, "Stock.counts"),
         arguments(Ranking.class, "Ranking.best"),
         arguments(Flags.class, "Flags.bits"),

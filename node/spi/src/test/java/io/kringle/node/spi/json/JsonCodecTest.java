@@ -16,7 +16,9 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.sql.Timestamp;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Date;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -53,6 +55,31 @@ final class JsonCodecTest {
     String json = "{'name':'ann','age':1.50}";
 
     assertThat(text(type.write(type.read(bytes(json))))).isEqualTo(json);
+  }
+
+  record Row(
+      Timestamp exact,
+      Date declared,
+      @com.fasterxml.jackson.annotation.JsonFormat(pattern = "yyyy-MM-dd HH:mm", timezone = "UTC")
+          Timestamp formatted) {}
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "2027-01-03T08:00:01Z",
+        "2027-01-03T08:00:01.000004Z",
+        "1969-12-31T23:59:59.999999999Z",
+        "1200-01-03T08:00:01.123456Z"
+      })
+  void keepsAllDigitsOfATimestamp(Instant at) {
+    PayloadType<Row> rows = PayloadTypes.DEFAULT.of(Row.class);
+    Timestamp time = Timestamp.from(at);
+
+    Row read = rows.read(rows.write(new Row(time, time, time)));
+
+    assertThat(read.exact().toInstant()).isEqualTo(at);
+    assertThat(read.declared().toInstant()).isEqualTo(at.truncatedTo(ChronoUnit.MILLIS));
+    assertThat(read.formatted().toInstant()).isEqualTo(at.truncatedTo(ChronoUnit.MINUTES));
   }
 
   record Event(List<String> allTags, Date createdAt) {}
