@@ -43,8 +43,13 @@ record AwkwardValue<T>(String name, Class<T> type, T value, Optional<Object> exp
   }
 
   static final class Account {
-    private int failures = 1;
+    private int failures;
     public long balance;
+
+    Account afterFailure() {
+      failures++;
+      return this;
+    }
   }
 
   sealed interface Command {}
@@ -124,7 +129,7 @@ record AwkwardValue<T>(String name, Class<T> type, T value, Optional<Object> exp
         changed("ignored-field", new Login("ada", "secret"), new Login("ada", null)),
         changed("subclass", new Kennel(List.of(new Dog())), new Kennel(List.of(new Animal()))),
         changed("null-with-default", unlimited, new Retries()),
-        refused("hidden-field", new Account()),
+        refused("hidden-field", new Account().afterFailure()),
         refused("changed-by-constructor", new Prefixed("1")),
         refused("record-as-key", new ByRecord(Map.of(new Add("bun"), 1))),
         refused("open-interface", new Offer(new Percent(5))));

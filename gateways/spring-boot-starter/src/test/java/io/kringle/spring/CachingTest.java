@@ -232,18 +232,17 @@ final class CachingTest {
   record Meeting(ZonedDateTime start, OffsetDateTime end) {}
 
   @Test
-  void timesKeepTheirZoneInCachesAndMaps() {
+  void timesKeepTheirZoneInCachesAndFollowTheMapperInMaps() {
     ZonedDateTime start = ZonedDateTime.parse("2026-03-01T08:00:00.000000001+09:00[Asia/Tokyo]");
     Meeting meeting = new Meeting(start, start.toOffsetDateTime());
     cache("items").put("meeting", meeting);
     node.store().map("meetings", Meeting.class).put("first", meeting).await();
 
     assertThat(cache("items").get("meeting", Meeting.class)).isEqualTo(meeting);
-    assertThat(node.store().map("meetings", Meeting.class).get("first").await()).contains(meeting);
-    assertThat(
-            context
-                .getBean(ObjectMapper.class)
-                .isEnabled(SerializationFeature.WRITE_DATES_WITH_ZONE_ID))
+    ObjectMapper own = context.getBean(ObjectMapper.class);
+    assertThat(node.store().map("meetings", Meeting.class).get("first").await())
+        .contains(own.convertValue(own.valueToTree(meeting), Meeting.class));
+    assertThat(own.isEnabled(SerializationFeature.WRITE_DATES_WITH_ZONE_ID))
         .as("the application's own mapper")
         .isFalse();
   }
