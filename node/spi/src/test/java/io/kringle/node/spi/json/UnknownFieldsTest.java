@@ -26,6 +26,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiFunction;
 import net.jqwik.api.Arbitraries;
@@ -97,6 +98,7 @@ final class UnknownFieldsTest {
     }
     JsonMapper.Builder relaxed =
         lenient()
+            .defaultLocale(Locale.ROOT)
             .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
             .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
             .enable(SerializationFeature.INDENT_OUTPUT);
