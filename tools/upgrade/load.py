@@ -86,10 +86,10 @@ class Load:
         start = '' if deliveries else '&from=oldest'
         for event in self.stream(node, f'/v1/topics/load?{kind}=load&acknowledge{start}'):
             if event.get('event') == 'subscribed':
-                acknowledge = json.loads(event['data'])['acknowledge']
+                acknowledge = json.loads(event['data'])['answers']
             elif event.get('event') == 'message':
                 deliveries.append(event['data'])
-                self.ring.send('POST', f'{acknowledge}?message={event["id"]}', node=node, expect=(200, 404))
+                self.ring.send('POST', f'{acknowledge}/{event["id"]}', node=node, expect=(204, 404))
 
     def await_clients(self, condition, what):
         def holds():

@@ -113,9 +113,9 @@ class StoredData:
     def acknowledge_half(self, kind):
         for event in self.subscription(f'{kind}=idle&from=oldest'):
             if event.get('event') == 'subscribed':
-                path = json.loads(event['data'])['acknowledge']
+                path = json.loads(event['data'])['answers']
             elif event.get('event') == 'message' and event['id'] == '5':
-                self.ring.send('POST', f'{path}?upto=5', node=self.ring.nodes[0])
+                self.ring.send('POST', f'{path}/5?upto', node=self.ring.nodes[0])
                 # A position is committed within a second, and no event reports it.
                 time.sleep(3)
                 return True

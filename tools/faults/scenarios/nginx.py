@@ -1,32 +1,15 @@
 """Every event stream delivers behind nginx with default settings, also after a minute of silence."""
 import contextlib
-import http.client
 import json
 import queue
-import subprocess
 import threading
 import time
 
-from ring import Node, Unavailable, check, check_equal, reserve_port
-from servers import need
+from proxy import Proxy
+from ring import Unavailable, check, check_equal
 
 # nginx closes a response after 60 s without data.
 SILENCE = 65
-
-# Only the paths and the port differ from the defaults.
-CONFIGURATION = '''
-daemon off;
-pid nginx.pid;
-events {}
-http {
-  access_log off;
-  client_body_temp_path temp; proxy_temp_path temp; fastcgi_temp_path temp; uwsgi_temp_path temp; scgi_temp_path temp;
-  server {
-    listen 127.0.0.1:%d;
-    location / { proxy_pass https://127.0.0.1:%d; }
-  }
-}
-'''
 
 # For each route: its streams, each with the request that causes an event. The console uses these routes too.
 STREAMS = {
@@ -40,18 +23,6 @@ SERVICE = '/v1/services/{service}'
 ENTITY = '/v1/entity-types/{type}/commands'
 PUSH = '/v1/blobs/{blob}/push'
 WEBRTC = '/v1/webrtc/events'
-
-
-class Proxy(Node):
-    def __init__(self, ring):
-        self.http_port = reserve_port(ring.resources)
-        (ring.work / 'nginx.conf').write_text(CONFIGURATION % (self.http_port, ring.nodes[0].http_port))
-        process = subprocess.Popen([need('nginx', 'nginx'), '-p', ring.work, '-c', 'nginx.conf', '-e', 'nginx.log'])
-        ring.resources.callback(process.wait)
-        ring.resources.callback(process.terminate)
-
-    def connect(self):
-        return http.client.HTTPConnection('127.0.0.1', self.http_port, timeout=2 * SILENCE)
 
 
 class Stream:
@@ -69,7 +40,7 @@ class Stream:
         with contextlib.suppress(Unavailable):
             for event in events:
                 if event.get('event') == 'subscribed':
-                    self.ack_path = json.loads(event['data']).get('acknowledge')
+                    self.ack_path = json.loads(event['data']).get('answers')
                 self.events.put(event)
 
     def expect(self, condition, what):
@@ -101,7 +72,7 @@ def ask_entity(ring, proxy, text):
 def run(ring):
     ring.nodes[0].environment['KRINGLE_WEBRTC_ENABLED'] = 'true'
     ring.start()
-    proxy = Proxy(ring)
+    proxy = Proxy(ring, ring.nodes[:1])
     paths = ring.call('GET', '/v1/openapi.json', node=proxy).json()['paths']
     check_equal({path for path, operations in paths.items() if 'text/event-stream' in str(operations)},
                 {*STREAMS, SERVICE, ENTITY, PUSH, WEBRTC}, 'the routes with event streams')
@@ -117,7 +88,7 @@ def run(ring):
             ring.call(method, cause, text, node=proxy)
             event = stream.expect_data(text)
             if stream.ack_path:
-                ring.call('POST', f'{stream.ack_path}?message={event["id"]}', node=proxy)
+                ring.call('POST', f'{stream.ack_path}/{event["id"]}', node=proxy)
         call_service(ring, proxy, text)
         service.expect_data(text)
         ask_entity(ring, proxy, text)

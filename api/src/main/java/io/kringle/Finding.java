@@ -60,6 +60,8 @@ public enum Finding {
   ENTITY_STUCK,
   /** The event loop of a node was blocked. */
   EVENT_LOOP_BLOCKED,
+  /** A handler has work, but finishes none of it. */
+  HANDLER_STALLED,
   /** The ring does not let a node host a service or a type of entity. */
   HOST_REFUSED,
 
@@ -138,6 +140,8 @@ public enum Finding {
   TOPIC_BACKLOG,
   /** The nodes lead very different shares of the keys. */
   UNEVEN_SHARES,
+  /** The processes that run a task or message keep ending. */
+  WORK_LOSES_PROCESSES,
   /** One zone holds too many replicas of some keys. */
   ZONE_CRITICAL,
   ;

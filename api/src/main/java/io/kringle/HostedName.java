@@ -31,7 +31,7 @@ public record HostedName(Kind kind, String name, int count, List<Host> hosts) {
    *
    * @param id the node's id, as 40 hexadecimal digits
    * @param name the setting {@code kringle.name}
-   * @param version the release of Kringle that the node runs
+   * @param version the setting {@code kringle.application-version}, or else {@code unknown}
    */
   public record Host(String id, String name, String version, boolean client) {}
 }

@@ -25,9 +25,9 @@ public final class UnfinishedException extends RuntimeException {
   }
 
   /**
-   * Returns an exception for work that may have taken effect. A service call fails with {@code
-   * OUTCOME_UNKNOWN}, which is stored for deduplication unless the service is idempotent. For a
-   * task, the attempt fails as if its worker had died.
+   * Returns an exception for work that may have taken effect. It is treated as if its process had
+   * died: a task or message is retried, and a service call is repeated once. A deduplicated call
+   * fails with {@code OUTCOME_UNKNOWN} instead, unless its service is idempotent.
    */
   public static UnfinishedException lost(String reason) {
     return new UnfinishedException(reason, true);

@@ -184,9 +184,9 @@ public interface TopicOperations {
     /** Reports that the group was deleted while this member was out of reach. */
     default void ended(Failure reason) {}
 
-    /** Returns why the member has just rejected a message; empty if it does not say. */
-    default String lastFailure() {
-      return "";
+    /** Returns why the member has just rejected a message. */
+    default Rejection lastFailure() {
+      return Rejection.NONE;
     }
   }
 

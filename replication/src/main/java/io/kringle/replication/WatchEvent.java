@@ -31,4 +31,7 @@ public sealed interface WatchEvent {
 
   /** Signals that the initial state, or the state after a {@link Reset}, has been delivered. */
   record Current() implements WatchEvent {}
+
+  /** Follows the other events of each batch, if the watch is resumable. */
+  record Reached(WatchPosition position) implements WatchEvent {}
 }

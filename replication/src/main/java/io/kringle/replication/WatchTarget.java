@@ -1,5 +1,7 @@
 package io.kringle.replication;
 
+import java.util.Optional;
+
 /**
  * Specifies which keys a caller watches for changes, and which events it receives.
  *
@@ -8,8 +10,19 @@ package io.kringle.replication;
  * @param fromNow whether to skip the initial state; a prefix watch may still get recent changes
  *     from before it was opened
  * @param withValues whether events include values
+ * @param position where a resumable watch begins
  */
-public record WatchTarget(String text, boolean isPrefix, boolean fromNow, boolean withValues) {
+public record WatchTarget(
+    String text,
+    boolean isPrefix,
+    boolean fromNow,
+    boolean withValues,
+    Optional<WatchPosition> position) {
+
+  /** Creates a target that cannot be resumed. */
+  public WatchTarget(String text, boolean isPrefix, boolean fromNow, boolean withValues) {
+    this(text, isPrefix, fromNow, withValues, Optional.empty());
+  }
 
   /** Selects one key. */
   public static WatchTarget key(String key) {
@@ -33,5 +46,15 @@ public record WatchTarget(String text, boolean isPrefix, boolean fromNow, boolea
    */
   public WatchTarget withoutValues() {
     return new WatchTarget(text, isPrefix, fromNow, false);
+  }
+
+  /** Returns a copy that reports its {@linkplain WatchEvent.Reached position}. */
+  public WatchTarget resumable() {
+    return from(WatchPosition.START);
+  }
+
+  /** Returns a resumable copy that continues from the position of a watch of the same keys. */
+  public WatchTarget from(WatchPosition start) {
+    return new WatchTarget(text, isPrefix, fromNow, withValues, Optional.of(start));
   }
 }

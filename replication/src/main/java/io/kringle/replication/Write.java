@@ -4,6 +4,8 @@ import io.kringle.Names;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.common.RequestKey;
+import io.kringle.ring.Added;
 import io.kringle.spi.MediaType;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.stream.Stream;
  * @param contentType the optional {@link MediaType} of the value
  * @param edit empty: the write replaces the whole record
  * @param token the fencing token; 0: the write ignores the record's fence
+ * @param once if present, a later write of this record with the same key gets this one's outcome
  */
 public record Write(
     String key,
@@ -28,12 +31,25 @@ public record Write(
     Optional<Duration> timeToLive,
     Optional<String> contentType,
     Optional<Edit> edit,
-    long token) {
+    long token,
+    @Added Optional<RequestKey> once) {
 
   /** Checks the content type and the token. */
   public Write {
     MediaType.check(contentType);
     Ranges.notNegative("a fencing token", token);
+  }
+
+  /** Creates a write without an idempotency key. */
+  public Write(
+      String key,
+      WriteCondition condition,
+      Optional<Bytes> value,
+      Optional<Duration> timeToLive,
+      Optional<String> contentType,
+      Optional<Edit> edit,
+      long token) {
+    this(key, condition, value, timeToLive, contentType, edit, token, Optional.empty());
   }
 
   /** Creates a write that replaces the whole record. */
@@ -80,17 +96,25 @@ public record Write(
   public Write guardedBy(long newToken) {
     return newToken == token
         ? this
-        : new Write(key, condition, value, timeToLive, contentType, edit, newToken);
+        : new Write(key, condition, value, timeToLive, contentType, edit, newToken, once);
   }
 
   /** Returns this write with another condition and edit. */
   public Write with(WriteCondition newCondition, Optional<Edit> newEdit) {
-    return new Write(key, newCondition, value, timeToLive, contentType, newEdit, token);
+    return new Write(key, newCondition, value, timeToLive, contentType, newEdit, token, once);
+  }
+
+  /** Returns this write with an idempotency key, or without. */
+  public Write once(Optional<RequestKey> newKey) {
+    return newKey.equals(once)
+        ? this
+        : new Write(key, condition, value, timeToLive, contentType, edit, token, newKey);
   }
 
   /** Returns this write with another value. */
   public Write withValue(Bytes other) {
-    return new Write(key, condition, Optional.of(other), timeToLive, contentType, edit, token);
+    return new Write(
+        key, condition, Optional.of(other), timeToLive, contentType, edit, token, once);
   }
 
   /** Returns the other keys that the write names, if it is a prepare. */
@@ -112,6 +136,9 @@ public record Write(
 
   /** Returns whether an outcome is of a kind that this write can have. */
   public boolean canYield(WriteOutcome outcome) {
+    if (outcome instanceof WriteOutcome.KeyUsed) {
+      return once.isPresent();
+    }
     if (outcome instanceof WriteOutcome.Fenced fenced) {
       return token > 0 && token < fenced.fence();
     }

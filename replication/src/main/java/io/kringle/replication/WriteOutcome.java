@@ -1,5 +1,8 @@
 package io.kringle.replication;
 
+import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
+
 /** The outcome of a committed write. */
 public sealed interface WriteOutcome {
 
@@ -38,6 +41,15 @@ public sealed interface WriteOutcome {
    * TOO_LARGE}.
    */
   record TooLarge(int bytes) implements WriteOutcome {}
+
+  /**
+   * A write had no effect, because its idempotency key belongs to another request; or a prepare,
+   * because the record already has an outcome for its key. {@link Records} reports {@link
+   * #FAILURE}.
+   */
+  record KeyUsed() implements WriteOutcome {
+    public static final Failure FAILURE = Failure.of(Failure.Kind.INVALID, RequestKey.REUSED);
+  }
 
   /** The outcome of {@link Edit.Settle}: whether the record had the intent, and it is committed. */
   record Settled(boolean isCommitted) implements WriteOutcome {}

@@ -2,8 +2,11 @@ package io.kringle.cli.client;
 
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.http.model.EndedJson;
 import io.kringle.testkit.Pause;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -16,7 +19,8 @@ public final class ReconnectingStream {
   private ReconnectingStream() {}
 
   /**
-   * Passes events to a handler. A failure of the first connection is not retried.
+   * Passes events to a handler. A failure of the first connection is not retried, nor is a stream
+   * that the node ends for good.
    *
    * @param request called for each connection attempt
    * @param shouldReconnect called whenever a stream has ended
@@ -28,10 +32,27 @@ public final class ReconnectingStream {
       BooleanSupplier shouldReconnect)
       throws InterruptedException {
     NodeRequest first = request.get();
-    first.stream().forEach(handler);
+    AtomicReference<Optional<EndedJson>> ending = new AtomicReference<>(Optional.empty());
+    Consumer<EventStreamReader.Event> untilEnd =
+        event -> {
+          if (event.type().equals(EndedJson.TYPE)) {
+            ending.set(Optional.of(event.as(EndedJson.class)));
+          } else {
+            handler.accept(event);
+          }
+        };
+    first.stream().forEach(untilEnd);
     while (shouldReconnect.getAsBoolean()) {
-      System.err.println("kringle: lost the connection to " + first.node() + "; reconnecting");
-      reconnect(request).forEach(handler);
+      Optional<EndedJson> ended = ending.getAndSet(Optional.empty());
+      if (ended.isPresent() && !ended.get().reconnect()) {
+        throw CommandFailure.failed("the stream has ended: " + ended.get().reason());
+      }
+      System.err.println(
+          "kringle: lost the connection to "
+              + first.node()
+              + ended.map(end -> " (" + end.reason() + ")").orElse("")
+              + "; reconnecting");
+      reconnect(request).forEach(untilEnd);
     }
     return Exit.DONE;
   }

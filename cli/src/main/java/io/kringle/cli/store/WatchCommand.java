@@ -42,8 +42,7 @@ public final class WatchCommand implements Callable<Integer> {
       description = "Watch all keys with this prefix; '' matches every key.")
   private Optional<String> prefix = Optional.empty();
 
-  /** Whether a new connection follows, which does not report the keys deleted in between. */
-  private boolean isStartingOver;
+  private Optional<String> lastId = Optional.empty();
 
   @Override
   public Integer call() throws InterruptedException {
@@ -53,19 +52,17 @@ public final class WatchCommand implements Callable<Integer> {
     NodeClient client = node.client();
     String parameter = prefix.isPresent() ? "prefix" : "key";
     return ReconnectingStream.read(
-        () -> client.get(StorePaths.WATCH).param(parameter, prefix.orElse(key)),
+        () ->
+            client
+                .get(StorePaths.WATCH)
+                .param(parameter, prefix.orElse(key))
+                .header("Last-Event-ID", lastId),
         this::print,
-        () -> {
-          isStartingOver = true;
-          return true;
-        });
+        () -> true);
   }
 
   private void print(EventStreamReader.Event event) {
-    if (isStartingOver) {
-      isStartingOver = false;
-      printMarker("reset");
-    }
+    lastId = event.id().isEmpty() ? lastId : Optional.of(event.id());
     String type = event.type();
     if (type.equals("put") || type.equals("deleted")) {
       printChange(type, event.as(StoreJson.Entry.class));

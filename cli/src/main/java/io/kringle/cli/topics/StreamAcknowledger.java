@@ -46,8 +46,8 @@ final class StreamAcknowledger {
     String upTo = printed;
     var unused =
         client
-            .post(target)
-            .param("upto", upTo)
+            .post(target + "/" + upTo)
+            .flag("upto", true)
             .exchangeAsync()
             .whenComplete(
                 (response, failure) ->

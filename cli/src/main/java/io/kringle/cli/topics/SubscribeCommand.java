@@ -8,7 +8,6 @@ import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.ReconnectingStream;
 import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Terminal;
 import io.kringle.pubsub.http.TopicJson;
 import io.kringle.pubsub.http.TopicPaths;
@@ -99,7 +98,7 @@ public final class SubscribeCommand implements Callable<Integer> {
 
   private void handle(EventStreamReader.Event event, StreamAcknowledger acknowledger) {
     if (event.type().equals("subscribed")) {
-      acknowledger.reset(event.as(TopicJson.Subscribed.class).acknowledge().orElse(""));
+      acknowledger.reset(event.as(TopicJson.Subscribed.class).answers().orElse(""));
       if (lastId.isPresent() && !event.id().isEmpty()) {
         System.err.println("kringle: reconnected; resuming after message " + event.id());
       }
@@ -112,9 +111,6 @@ public final class SubscribeCommand implements Callable<Integer> {
     lastId = event.id().isEmpty() ? lastId : Optional.of(event.id());
     if (Set.of("message", "binary", "missed").contains(event.type())) {
       acknowledger.printed(event.id());
-    } else if (event.type().equals("ended")) {
-      throw CommandFailure.failed(
-          "the subscription has ended: " + event.as(TopicJson.Ended.class).reason());
     }
   }
 

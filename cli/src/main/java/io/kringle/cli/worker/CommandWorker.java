@@ -41,6 +41,9 @@ public final class CommandWorker {
   private static final Executor AFTER_BACKOFF =
       CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
 
+  private static final Executor AFTER_A_SECOND =
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+
   private final NodeClient client;
   private final Kind kind;
 
@@ -117,7 +120,8 @@ public final class CommandWorker {
                   .get()
                   .param("needs", options.needs)
                   .param("concurrency", options.concurrency)
-                  .flag("confirm", true),
+                  .flag("confirm", true)
+                  .flag("heartbeats", true),
           this::onEvent,
           this::shouldReconnect);
     } finally {
@@ -172,6 +176,7 @@ public final class CommandWorker {
       case "serving" -> {
         resultsPath = event.as(WorkJson.Serving.class).answers();
         streamEnded = new CountDownLatch(1);
+        keepAlive(resultsPath, streamEnded);
         String activity = kind == Kind.CALLS ? "serving" : "working on";
         System.err.println("kringle: " + activity + " '" + options.name + "' at " + client.base());
       }
@@ -194,6 +199,14 @@ public final class CommandWorker {
       }
       case "over" -> Optional.ofNullable(active.get(resultPath)).ifPresent(CommandRun::cancel);
       default -> {} // Sent by a newer node.
+    }
+  }
+
+  /** Without these heartbeats, the node gives the work of a frozen process to others. */
+  private void keepAlive(String path, CountDownLatch ended) {
+    if (ended.getCount() > 0) {
+      var unused = client.put(path).exchangeAsync();
+      AFTER_A_SECOND.execute(() -> keepAlive(path, ended));
     }
   }
 

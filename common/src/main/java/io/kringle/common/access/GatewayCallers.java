@@ -31,6 +31,11 @@ public final class GatewayCallers {
     return "kv/" + key;
   }
 
+  /** Returns the resource that a program changes for as long as it hosts a type of entity. */
+  public static String hosting(String type) {
+    return "entity-types/" + type;
+  }
+
   /** Returns the resource of a topic. */
   public static String topic(String name) {
     return "topics/" + name;
@@ -49,7 +54,12 @@ public final class GatewayCallers {
   /** Runs an operation that changes several resources. */
   public <T> CompletionStage<T> run(
       Grant caller, List<String> resources, Supplier<CompletionStage<T>> operation) {
-    String token = caller.label();
+    return run(caller.label(), resources, operation);
+  }
+
+  /** As above, for the token with a {@linkplain Grant#label label}. */
+  public <T> CompletionStage<T> run(
+      String token, List<String> resources, Supplier<CompletionStage<T>> operation) {
     if (token.equals(FairShare.ANONYMOUS)) {
       return operation.get();
     }

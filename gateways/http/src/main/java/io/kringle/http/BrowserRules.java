@@ -125,8 +125,8 @@ final class BrowserRules {
                 .header(
                     "Access-Control-Allow-Headers",
                     "Authorization, Content-Type, If-Match, If-None-Match, Idempotency-Key,"
-                        + " Kringle-Fence, Kringle-Headers, Last-Event-ID, Cache-Control, Range,"
-                        + " If-Range, traceparent, tracestate, baggage, "
+                        + " Kringle-Fence, Kringle-Headers, Kringle-Program, Last-Event-ID,"
+                        + " Cache-Control, Range, If-Range, traceparent, tracestate, baggage, "
                         + REQUEST)
                 .header("Access-Control-Max-Age", "600"))
         : Optional.empty();

@@ -12,6 +12,7 @@ import io.kringle.http.server.ConnectionLimits;
 import io.kringle.http.server.HttpServer;
 import io.kringle.http.server.PemFiles;
 import io.kringle.http.server.Tls;
+import io.kringle.http.work.StreamRegistry;
 import io.kringle.spi.Frontend;
 import io.kringle.spi.FrontendContext;
 import io.kringle.spi.GatewaySettings;
@@ -99,7 +100,18 @@ public final class HttpFrontend implements Frontend {
             new BodyReader(HeapShares.HTTP_BODIES.bytes()),
             slots);
     return HttpServer.start(at, limits, tls, new HttpGateway(shared, browsers, access))
-        .thenApply(server -> new Running(server, slots, tls).withMeters(context.node().meters()));
+        .thenApply(
+            server -> {
+              shared
+                  .links()
+                  .open(
+                      new LinkedGateway(
+                          StreamRegistry.of(shared),
+                          tls.isPresent(),
+                          settings.host(),
+                          server.address()));
+              return new Running(server, slots, tls).withMeters(context.node().meters());
+            });
   }
 
   /**

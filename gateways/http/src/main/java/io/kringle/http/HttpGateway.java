@@ -1,6 +1,7 @@
 package io.kringle.http;
 
 import io.kringle.common.access.GatewayCallers;
+import io.kringle.http.route.IdempotencyKey;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.ReadWindow;
 import io.kringle.http.route.Request;
@@ -96,6 +97,7 @@ final class HttpGateway implements RequestHandler {
 
   private CompletionStage<Response> dispatch(Route route, Request admitted) {
     admitted.query().requireOnly(route.parameters());
+    IdempotencyKey.check(route, admitted);
     if (route.isStream()) {
       BrowserRules.checkStream(admitted.http());
     }

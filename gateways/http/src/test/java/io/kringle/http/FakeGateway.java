@@ -3,6 +3,9 @@ package io.kringle.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.Kringle;
+import io.kringle.KringleException;
+import io.kringle.Registration;
+import io.kringle.RingClient;
 import io.kringle.common.access.Grant;
 import io.kringle.http.route.BodyReader;
 import io.kringle.http.route.Request;
@@ -13,6 +16,7 @@ import io.kringle.http.route.StreamSlots;
 import io.kringle.http.server.Reply;
 import io.kringle.http.server.Response;
 import io.kringle.spi.FrontendContext;
+import io.kringle.spi.GatewayLinks;
 import io.kringle.spi.GatewaySettings;
 import io.kringle.spi.HttpSettings;
 import io.kringle.testkit.Await;
@@ -24,6 +28,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Calls the handlers of routes on the test's thread, with a stub as the node. */
@@ -55,6 +60,37 @@ public final class FakeGateway {
           new StreamSlots(1, 1 << 20));
 
   private Grant caller = Grant.OPEN;
+
+  /** The links of a node that is alone. */
+  private static final class NoLinks implements GatewayLinks {
+    @Override
+    public void open(Gateway gateway) {}
+
+    @Override
+    public String self() {
+      return "0".repeat(40);
+    }
+
+    @Override
+    public CompletionStage<byte[]> ask(String member, byte[] request) {
+      return CompletableFuture.failedFuture(
+          new KringleException(KringleException.Kind.NOT_FOUND, "no member"));
+    }
+
+    @Override
+    public CompletionStage<List<String>> urls() {
+      return CompletableFuture.completedFuture(List.of());
+    }
+
+    @Override
+    public Registration addProgram(RingClient program) {
+      return () -> {};
+    }
+  }
+
+  public FakeGateway() {
+    context.frontend().shared(GatewayLinks.class, NoLinks::new);
+  }
 
   public void callAs(Grant grant) {
     caller = grant;

@@ -8,6 +8,7 @@ import static io.kringle.http.route.RouteBuilder.post;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.kringle.http.model.EndedJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
@@ -126,6 +127,7 @@ public final class WebRtcRoutes implements RouteProvider {
     slot.onShutdown(
         () -> {
           session.isMoving = true;
+          session.events.end(EndedJson.NODE_STOPS);
           signalling.close(session);
         });
     byte[] first =

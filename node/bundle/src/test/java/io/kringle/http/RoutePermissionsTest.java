@@ -62,7 +62,7 @@ class RoutePermissionsTest {
       DELETE /v1/topics/{topic} -
       POST /v1/topics/{topic} publish
       GET /v1/topics/{topic} read,work
-      POST /v1/topics/{topic}/streams/{stream}/ack work
+      POST /v1/topics/{topic}/batch publish
       POST /v1/topics/{topic}/anycast publish
       PUT /v1/topics/{topic}/retention -
       DELETE /v1/topics/{topic}/durable/{name...} -
@@ -108,6 +108,8 @@ class RoutePermissionsTest {
       GET /v1/queues/{queue}/work work
       POST /v1/work/{stream}/{number} work
       POST /v1/work/{stream}/{number}/heartbeat work
+      POST /v1/work/{stream} work
+      PUT /v1/work/{stream} work
       DELETE /v1/work/{stream} work
       GET /v1/sagas read
       GET /v1/sagas/{saga} read
@@ -116,7 +118,7 @@ class RoutePermissionsTest {
       POST /v1/sagas/{saga}/{id}/retry -
       POST /v1/sagas/{saga}/{id}/skip -
       GET /v1/leases monitor
-      GET /v1/leases/{lease} monitor
+      GET /v1/leases/{lease} work,monitor
       POST /v1/leases/{lease} work
       POST /v1/leases/{lease}/{fence}/renew work
       DELETE /v1/leases/{lease}/{fence} work
@@ -149,6 +151,7 @@ class RoutePermissionsTest {
       POST /v1/broadcast publish
       POST /v1/flood publish
       GET /v1/locate/{key...} read
+      GET /v1/gateways read,write,publish,work,monitor
       GET /v1/ring monitor
       GET /v1/ring/clients monitor
       GET /v1/ring/hosts monitor
@@ -270,6 +273,7 @@ class RoutePermissionsTest {
           "/v1/sagas",
           "/v1/schedules",
           "/v1/whoami",
+          "/v1/gateways",
           "/v1/webrtc/events",
           "/v1/webrtc/register",
           "/v1/webrtc/signals",

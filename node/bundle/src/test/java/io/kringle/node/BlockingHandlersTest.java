@@ -415,7 +415,7 @@ final class BlockingHandlersTest {
         node.services().service("slow").call("k", new byte[0], CallOptions.timeout(LONG));
     await(begun);
     node.close();
-    assertThat(failureOf(asked)).isEqualTo(KringleException.Kind.REFUSED);
+    assertThat(failureOf(asked)).isEqualTo(KringleException.Kind.OUTCOME_UNKNOWN);
     assertThat(end.getCount()).isEqualTo(1);
   }
 

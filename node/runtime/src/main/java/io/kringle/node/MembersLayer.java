@@ -14,6 +14,7 @@ import io.kringle.common.BoundedMap;
 import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
+import io.kringle.node.clients.ClientDirectory;
 import io.kringle.node.clients.Clients;
 import io.kringle.node.config.Release;
 import io.kringle.node.config.SharedSettings;
@@ -28,6 +29,7 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.protocol.Replication;
+import io.kringle.replication.service.VerifiedClient;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
@@ -57,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  * sends at most one query of its own accord for each new leaf; {@link RingWalk} and {@link
  * MemberMonitor} send the others, on demand.
  */
-final class MembersLayer implements Layer, RingListener {
+final class MembersLayer implements ClientDirectory, RingListener {
 
   /** Lets a new leaf finish joining before it is asked for its name. */
   private static final Duration NAME_QUERY_DELAY = Duration.ofSeconds(1);
@@ -170,6 +172,11 @@ final class MembersLayer implements Layer, RingListener {
         leaves.clockwise(),
         leaves.counterClockwise(),
         replication.map(Replication::replicas).orElse(0));
+  }
+
+  @Override
+  public void include(Collection<VerifiedClient> programs) {
+    clients.include(programs);
   }
 
   private NodeMessage.Profile profile() {

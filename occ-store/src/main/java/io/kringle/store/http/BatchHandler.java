@@ -38,10 +38,11 @@ final class BatchHandler {
   private BatchHandler() {}
 
   static CompletionStage<Response> handle(Request request) {
-    KringleStore store = FenceHandlers.guardedStore(request);
+
     return request.read(
         Request.MAX_BATCH_BYTES,
         body -> {
+          KringleStore store = FenceHandlers.guardedStore(request, body);
           List<KeyOperation> operations =
               parse(RequestJson.parse(body, StoreJson.Batch.class).operations());
           operations.forEach(operation -> operation.authorize(request.caller()));

@@ -6,8 +6,10 @@ import static io.kringle.http.route.Responses.problem;
 
 import io.kringle.KringleStore;
 import io.kringle.Names;
+import io.kringle.http.route.IdempotencyKey;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;
+import io.kringle.store.GatewayStore;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +24,15 @@ final class FenceHandlers {
 
   /** Returns the store for the writes of a request: guarded, if the request has a token. */
   static KringleStore guardedStore(Request request) {
-    KringleStore store = request.node().store();
+    return guardedStore(request, new byte[0]);
+  }
+
+  /** As above, for a request with a body. */
+  static KringleStore guardedStore(Request request, byte[] body) {
+    KringleStore store =
+        IdempotencyKey.of(request, body)
+            .map(key -> request.node().feature(GatewayStore.class).once(key))
+            .orElseGet(request.node()::store);
     return token(request).map(store::guardedBy).orElse(store);
   }
 
@@ -60,7 +70,7 @@ final class FenceHandlers {
     long token =
         token(request)
             .orElseThrow(() -> badRequest("the header " + StoreJson.FENCE_HEADER + " is required"));
-    return request.node().store().raiseFence(key, token).thenApply(done -> Response.of(204));
+    return guardedStore(request).raiseFence(key, token).thenApply(done -> Response.of(204));
   }
 
   static CompletionStage<Response> remove(Request request, String key) {

@@ -85,18 +85,18 @@ final class RecordHandlers {
           "Content-Type must be a media type of up to %d characters, such as application/json, was '%s'"
               .formatted(MediaType.MAX_LENGTH, type.get()));
     }
-    KringleStore store = FenceHandlers.guardedStore(request);
     return request
         .read(
-            value ->
-                condition.versions().isEmpty()
-                    ? store.put(key, value, condition.existence(), ttl, type)
-                    : atVersion(
-                        store,
-                        key,
-                        condition.versions(),
-                        version ->
-                            store.put(key, value, WriteCondition.version(version), ttl, type)))
+            value -> {
+              KringleStore store = FenceHandlers.guardedStore(request, value);
+              return condition.versions().isEmpty()
+                  ? store.put(key, value, condition.existence(), ttl, type)
+                  : atVersion(
+                      store,
+                      key,
+                      condition.versions(),
+                      version -> store.put(key, value, WriteCondition.version(version), ttl, type));
+            })
         .thenApply(result -> written(result, result.created() ? 201 : 200));
   }
 

@@ -2,10 +2,13 @@ package io.kringle.store.http;
 
 import io.kringle.StoreChange;
 import io.kringle.StoreWatch;
+import io.kringle.store.GatewayStore;
+import io.kringle.store.GatewayStore.Listener;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /**
  * Watches keys for an HTTP client, and starts again from all current values if changes are lost.
@@ -13,14 +16,14 @@ import java.util.function.Function;
  * reset replaces the store's watch with a new one, which sends all records again. Thread-safe.
  */
 final class RestartingWatch {
-  /** Takes changes; the result completes when the listener is ready for the next ones. */
-  interface Listener extends Function<List<StoreChange>, CompletionStage<?>> {}
+  /** Opens a watch of the store from a position. */
+  interface Source extends BiFunction<String, Listener, CompletionStage<StoreWatch>> {}
 
   private static final StoreChange.Reset ALL_KEYS = key -> true;
 
-  private final Function<Listener, CompletionStage<StoreWatch>> store;
+  private final Source store;
   private final Listener listener;
-  private final Runnable failed;
+  private final Consumer<Throwable> failed;
   private volatile CompletableFuture<StoreWatch> current = new CompletableFuture<>();
   private volatile boolean isClosed;
 
@@ -30,38 +33,41 @@ final class RestartingWatch {
    * @param store opens a watch of the store
    * @param failed runs if the store refuses a watch; no changes follow
    */
-  RestartingWatch(
-      Function<Listener, CompletionStage<StoreWatch>> store, Listener listener, Runnable failed) {
+  RestartingWatch(Source store, Listener listener, Consumer<Throwable> failed) {
     this.store = store;
     this.listener = listener;
     this.failed = failed;
   }
 
-  /** Starts to deliver all records, and then their changes. */
-  CompletionStage<?> open() {
+  /** Starts to deliver the changes after a position, or all records and then their changes. */
+  CompletionStage<?> open(String position) {
     CompletableFuture<StoreWatch> opened = new CompletableFuture<>();
     current = opened;
     if (isClosed) {
       return CompletableFuture.completedFuture(null);
     }
-    return CompletableFuture.<Listener>completedFuture(changes -> deliver(changes, opened))
-        .thenCompose(store)
+    return CompletableFuture.<Listener>completedFuture(
+            (changes, reached) -> deliver(changes, reached, opened))
+        .thenCompose(each -> store.apply(position, each))
         .whenComplete(
             (watch, failure) -> {
               if (failure == null) {
                 opened.complete(watch);
               } else {
-                failed.run();
+                failed.accept(failure);
               }
             });
   }
 
-  private CompletionStage<?> deliver(List<StoreChange> changes, CompletionStage<StoreWatch> from) {
+  private CompletionStage<?> deliver(
+      List<StoreChange> changes, String position, CompletionStage<StoreWatch> from) {
     if (changes.stream().noneMatch(StoreChange.Reset.class::isInstance)) {
-      return listener.apply(changes);
+      return listener.changed(changes, position);
     }
     from.thenAccept(StoreWatch::close);
-    listener.apply(List.of(ALL_KEYS)).thenCompose(taken -> open());
+    listener
+        .changed(List.of(ALL_KEYS), GatewayStore.START)
+        .thenCompose(taken -> open(GatewayStore.START));
     // Never completes, so that the old watch delivers nothing while it is being closed.
     return new CompletableFuture<Void>();
   }

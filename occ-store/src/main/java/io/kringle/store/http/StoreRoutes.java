@@ -15,6 +15,7 @@ import io.kringle.DeletedPage;
 import io.kringle.KeyPage;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.route.Body;
+import io.kringle.http.route.IdempotencyKey;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
@@ -94,20 +95,20 @@ public final class StoreRoutes implements RouteProvider {
         put("putRecord", StorePaths.RECORD, WRITE, "writes a record")
             .parameters(duration("ttl"))
             .statuses(200, 201, 412, 413, 415)
-            .headers(IF_MATCH, IF_NONE_MATCH, FENCING_TOKEN)
+            .headers(IF_MATCH, IF_NONE_MATCH, FENCING_TOKEN, IdempotencyKey.HEADER)
             .responseHeaders("ETag")
             .accepts(Body.BYTES)
             .returns(Body.NONE, 200, 201)
             .to(RecordHandlers::put),
         delete("deleteRecord", StorePaths.RECORD, WRITE, "deletes a record")
             .statuses(204, 404, 412)
-            .headers(IF_MATCH, FENCING_TOKEN)
+            .headers(IF_MATCH, FENCING_TOKEN, IdempotencyKey.HEADER)
             .responseHeaders("ETag")
             .to(RecordHandlers::delete),
         post("incrementCounter", StorePaths.COUNTER, WRITE, "increments a [counter](#counters)")
             .parameters(integer("by"), duration("ttl"))
             .statuses(200, 409, 412, 413, 415)
-            .headers(FENCING_TOKEN)
+            .headers(FENCING_TOKEN, IdempotencyKey.HEADER)
             .returns(StoreJson.Counter.class)
             .to(RecordHandlers::increment),
         get("getExpiry", StorePaths.EXPIRY, READ, "reads the [expiry](#expiry) of a record")
@@ -118,12 +119,12 @@ public final class StoreRoutes implements RouteProvider {
         put("setExpiry", StorePaths.EXPIRY, WRITE, "sets the expiry of a record")
             .parameters(duration("ttl").required())
             .statuses(204, 404, 412)
-            .headers(IF_MATCH, FENCING_TOKEN)
+            .headers(IF_MATCH, FENCING_TOKEN, IdempotencyKey.HEADER)
             .responseHeaders("ETag")
             .to(RecordHandlers::putExpiry),
         delete("removeExpiry", StorePaths.EXPIRY, WRITE, "removes the expiry of a record")
             .statuses(204, 404, 412)
-            .headers(IF_MATCH, FENCING_TOKEN)
+            .headers(IF_MATCH, FENCING_TOKEN, IdempotencyKey.HEADER)
             .responseHeaders("ETag")
             .to(RecordHandlers::deleteExpiry),
         get(
@@ -140,7 +141,7 @@ public final class StoreRoutes implements RouteProvider {
                 WRITE,
                 "makes a key reject writes with older fencing tokens")
             .statuses(204, 412)
-            .headers(FENCING_TOKEN.required())
+            .headers(FENCING_TOKEN.required(), IdempotencyKey.HEADER)
             .to(FenceHandlers::raise),
         delete(
                 "removeFence",
@@ -148,7 +149,7 @@ public final class StoreRoutes implements RouteProvider {
                 WRITE,
                 "makes a key forget its highest fencing token")
             .statuses(204, 412)
-            .headers(FENCING_TOKEN)
+            .headers(FENCING_TOKEN, IdempotencyKey.HEADER)
             .to(FenceHandlers::remove));
   }
 
@@ -161,14 +162,14 @@ public final class StoreRoutes implements RouteProvider {
                 "reads, writes and deletes [many records](#batches)")
             .scope(Scope.HANDLER, WRITE)
             .statuses(200, 413, 415)
-            .headers(FENCING_TOKEN)
+            .headers(FENCING_TOKEN, IdempotencyKey.HEADER)
             .accepts(StoreJson.Batch.class)
             .returns(StoreJson.Results.class)
             .to(BatchHandler::handle),
         post("transact", StorePaths.TRANSACTIONS, READ, "runs a [transaction](#transactions)")
             .scope(Scope.HANDLER, WRITE)
             .statuses(200, 412, 413, 415)
-            .headers(FENCING_TOKEN)
+            .headers(FENCING_TOKEN, IdempotencyKey.HEADER)
             .accepts(StoreJson.Transaction.class)
             .returns(StoreJson.Results.class)
             .returns(Body.problem(StoreJson.TransactionProblem.class), 412)
@@ -180,6 +181,7 @@ public final class StoreRoutes implements RouteProvider {
                 "[watches](#watching-records) a key or a prefix")
             .scope(Scope.QUERY)
             .parameters(text("key"), text("prefix"))
+            .headers(text("Last-Event-ID"))
             .events(WatchStream.GAUGE, EVENTS)
             .to(WatchStream::open));
   }

@@ -12,6 +12,7 @@ import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
 import io.kringle.common.access.Grant;
 import io.kringle.http.model.HttpJson;
+import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.ProblemJson;
 import io.kringle.http.route.ContentType;
 import io.kringle.http.route.ProblemException;
@@ -55,10 +56,11 @@ final class TransactionHandler {
   private TransactionHandler() {}
 
   static CompletionStage<Response> handle(Request request) {
-    KringleStore store = FenceHandlers.guardedStore(request);
+
     return request.read(
         Request.MAX_BATCH_BYTES,
         body -> {
+          KringleStore store = FenceHandlers.guardedStore(request, body);
           StoreJson.Transaction json = RequestJson.parse(body, StoreJson.Transaction.class);
           TransactionHandler transaction = new TransactionHandler();
           json.conditions().orElse(List.of()).forEach(transaction::addCondition);
@@ -127,8 +129,9 @@ final class TransactionHandler {
     List<StoreJson.Result> results = new ArrayList<>();
     for (KeyOperation operation : operations) {
       if (operation.isRead()) {
-        StoreEntry entry = Objects.requireNonNull(current.get(operation.key()));
-        results.add(KeyOperation.found(entry, version(entry)));
+        StoreEntry entry = current.get(operation.key());
+        results.add(
+            entry == null ? forgotten(operation.key()) : KeyOperation.found(entry, version(entry)));
       } else {
         StoreWrite write = operation.write().orElseThrow();
         WriteResult outcome = outcomes.next();
@@ -145,6 +148,19 @@ final class TransactionHandler {
       }
     }
     return json(200, new StoreJson.Results(results));
+  }
+
+  private static StoreJson.Result forgotten(String key) {
+    String detail =
+        "an earlier request with this Idempotency-Key has committed, and what it read is not kept";
+    return new StoreJson.Result(
+        key,
+        410,
+        Optional.empty(),
+        Optional.empty(),
+        JsonBytes.NONE,
+        Optional.of("urn:kringle:replayed"),
+        Optional.of(detail));
   }
 
   private Response rejected(List<StoreEntry> entries) {

@@ -140,18 +140,94 @@ public final class OneShotTransaction implements TransactionBody<Map<String, Ent
         || condition.equals(WriteCondition.PRESENT) == entry.isPresent();
   }
 
-  /** Returns the result as the Java API presents it. */
-  public CommitResult result(Committed<Map<String, Entry>> committed) {
+  /** Runs the transaction, and reports its result as the Java API presents it. */
+  public void commit(KeyValues store, Consumer<Result<CommitResult>> done) {
+    store.transact(
+        this,
+        committed -> {
+          Result<CommitResult> result = committed.map(this::result);
+          boolean hasNoEffect =
+              committed.fold(it -> it.writes().isEmpty(), WriteOutcome.KeyUsed.FAILURE::equals);
+          if (hasNoEffect && writes.stream().anyMatch(write -> write.once().isPresent())) {
+            recall(store, result, done);
+          } else {
+            done.accept(result);
+          }
+        });
+  }
+
+  /**
+   * Finds out whether another copy of the request has committed. If none has, these writes, whose
+   * condition never holds, leave receipts that stop any copy that is still under way.
+   */
+  private void recall(
+      KeyValues store, Result<CommitResult> own, Consumer<Result<CommitResult>> done) {
+    List<Write> probes =
+        writes.stream()
+            .map(
+                write ->
+                    new Write(write.key(), WriteCondition.version(Long.MAX_VALUE), Optional.empty())
+                        .once(write.once()))
+            .toList();
+    store.writeAll(
+        probes,
+        all ->
+            all.then(Result::all)
+                .proceed(
+                    done,
+                    outcomes -> {
+                      if (outcomes.stream().anyMatch(WriteOutcome.Written.class::isInstance)) {
+                        done.accept(
+                            Result.ok(new CommitResult(List.of(), replayed(outcomes), List.of())));
+                      } else if (own.isOk()) {
+                        done.accept(own);
+                      } else {
+                        // The first copy wrote nothing, although the conditions hold by now.
+                        store.getAll(
+                            List.copyOf(conditions.keySet()),
+                            read ->
+                                done.accept(
+                                    read.then(Result::all)
+                                        .map(
+                                            entries ->
+                                                new CommitResult(
+                                                    entries.stream()
+                                                        .map(Entry::toStoreEntry)
+                                                        .toList(),
+                                                    entries.isEmpty()
+                                                        ? replayed(outcomes)
+                                                        : List.of(),
+                                                    List.of()))));
+                      }
+                    }));
+  }
+
+  private List<WriteResult> replayed(List<WriteOutcome> outcomes) {
+    List<WriteResult> results = new ArrayList<>();
+    for (Write write : writes) {
+      results.add(
+          outcomes.get(results.size()) instanceof WriteOutcome.Written written
+              ? result(write, written)
+              : new WriteResult(false, 0, false, false));
+    }
+    return results;
+  }
+
+  private static WriteResult result(Write write, WriteOutcome.Written written) {
+    boolean isPut = write.value().isPresent();
+    return new WriteResult(true, written.version(), isPut, isPut && written.created());
+  }
+
+  private CommitResult result(Committed<Map<String, Entry>> committed) {
     Map<String, Entry> found = committed.result();
     List<StoreEntry> failed = failed(found);
     List<WriteResult> results = new ArrayList<>();
     for (Write write : failed.isEmpty() ? writes : List.<Write>of()) {
       WriteOutcome.Written written = committed.writes().get(write.key());
-      boolean isPut = write.value().isPresent();
       results.add(
           written == null
               ? new WriteResult(false, entry(found, write.key()).version(), false, false)
-              : new WriteResult(true, written.version(), isPut, isPut && written.created()));
+              : result(write, written));
     }
     return new CommitResult(failed, results, reads.stream().map(key -> entry(found, key)).toList());
   }

@@ -24,6 +24,7 @@ import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
@@ -66,6 +67,7 @@ import java.util.stream.IntStream;
  * @param updates runs update functions
  * @param transactions runs the functions of transactions, which block
  * @param token the fencing token of every write; 0: none
+ * @param once see {@link GatewayStore#once}
  */
 record LiveStore(
     CallQueue calls,
@@ -75,7 +77,8 @@ record LiveStore(
     Executor updates,
     Executor transactions,
     PayloadTypes types,
-    long token)
+    long token,
+    Optional<RequestKey> once)
     implements KringleStore.Cached {
   static final String UPDATES = "an update function";
   private static final int PAGE = 500;
@@ -89,7 +92,7 @@ record LiveStore(
   public KringleStore onLoop() {
     Handlers loop = handlers.onLoop();
     Executor onLoop = loop.concurrent(UPDATES);
-    return new LiveStore(calls, watches, values, loop, onLoop, transactions, types, token);
+    return new LiveStore(calls, watches, values, loop, onLoop, transactions, types, token, once);
   }
 
   @Override
@@ -97,7 +100,8 @@ record LiveStore(
     if (newToken < 1) {
       throw new IllegalArgumentException("a fencing token must be positive, was " + newToken);
     }
-    return new LiveStore(calls, watches, values, handlers, updates, transactions, types, newToken);
+    return new LiveStore(
+        calls, watches, values, handlers, updates, transactions, types, newToken, once);
   }
 
   @Override
@@ -116,12 +120,21 @@ record LiveStore(
         .thenAccept(outcome -> {});
   }
 
+  LiveStore once(RequestKey key) {
+    return new LiveStore(
+        calls, watches, values, handlers, updates, transactions, types, token, Optional.of(key));
+  }
+
+  private Write stamped(Write write) {
+    return write.guardedBy(token).once(once);
+  }
+
   private KringleFuture<WriteOutcome> send(String operation, Write write) {
     return calls.ask(
         ApiOperation.of(operation, "", write.key()),
         WRITES,
         ApiFailures::of,
-        (stack, done) -> values.apply(stack).put(write.guardedBy(token), done));
+        (stack, done) -> values.apply(stack).put(stamped(write), done));
   }
 
   @Override
@@ -246,8 +259,7 @@ record LiveStore(
       List<StoreWrite> writes, Function<byte[], Bytes> take) {
     return calls.validating(
         () -> {
-          List<Write> asked =
-              writes.stream().map(each -> write(each, take).guardedBy(token)).toList();
+          List<Write> asked = writes.stream().map(each -> stamped(write(each, take))).toList();
           return calls
               .<List<Result<WriteOutcome>>>ask(
                   "write_all", (stack, done) -> values.apply(stack).writeAll(asked, done))
@@ -337,18 +349,13 @@ record LiveStore(
     return calls.validating(
         () -> {
           List<Write> guarded =
-              writes.stream().map(each -> write(each, Arguments::copy).guardedBy(token)).toList();
+              writes.stream().map(each -> stamped(write(each, Arguments::copy))).toList();
           OneShotTransaction body = new OneShotTransaction(conditions, guarded, reads);
           Optional<Failure> violation = body.violation();
           if (violation.isPresent()) {
             return calls.failed(ApiFailures.of(violation.get()));
           }
-          return calls.ask(
-              "commit",
-              (stack, done) ->
-                  values
-                      .apply(stack)
-                      .transact(body, result -> done.accept(result.map(body::result))));
+          return calls.ask("commit", (stack, done) -> body.commit(values.apply(stack), done));
         });
   }
 
@@ -364,7 +371,7 @@ record LiveStore(
   }
 
   private KringleFuture<Long> add(String key, long delta, Optional<Duration> timeToLive) {
-    Write write = Write.increment(Arguments.key(key), delta, timeToLive).guardedBy(token);
+    Write write = stamped(Write.increment(Arguments.key(key), delta, timeToLive));
     return calls.ask(
         ApiOperation.of("increment", "", key),
         WRITES,
@@ -432,7 +439,8 @@ record LiveStore(
   @Override
   public LiveStore nearCache(NearCacheOptions options) {
     NearCacheProvider cache = new NearCacheProvider(options);
-    return new LiveStore(calls, watches, cache, handlers, updates, transactions, types, token);
+    return new LiveStore(
+        calls, watches, cache, handlers, updates, transactions, types, token, once);
   }
 
   @Override

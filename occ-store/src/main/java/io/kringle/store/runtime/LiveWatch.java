@@ -15,6 +15,9 @@ import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
+import io.kringle.store.GatewayStore;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +25,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -37,7 +39,7 @@ final class LiveWatch implements StoreWatch {
   private final Handlers handlers;
   private final Executor lane;
   private final WatchTarget what;
-  private final Function<List<StoreChange>, CompletionStage<?>> listener;
+  private final GatewayStore.Listener listener;
   private final Consumer<LiveWatch> whenClosed;
   private volatile @Nullable Watch current;
   private volatile boolean closed;
@@ -52,7 +54,7 @@ final class LiveWatch implements StoreWatch {
       CallQueue calls,
       Handlers handlers,
       WatchTarget what,
-      Function<List<StoreChange>, CompletionStage<?>> listener,
+      GatewayStore.Listener listener,
       Consumer<LiveWatch> whenClosed) {
     this.calls = calls;
     this.handlers = handlers;
@@ -66,15 +68,40 @@ final class LiveWatch implements StoreWatch {
     return "a watcher of '" + what.text() + "'";
   }
 
-  KringleFuture<Void> open() {
-    return calls.<Watch>ask("watch", this::open).onLoop().thenAccept(this::opened);
+  KringleFuture<Void> open(ResumeToken from) {
+    return calls
+        .<Watch>ask("watch", (stack, done) -> open(stack, from, done))
+        .onLoop()
+        .thenAccept(this::opened);
   }
 
-  private void open(ProtocolStack stack, Consumer<Result<Watch>> done) {
+  private void open(ProtocolStack stack, ResumeToken from, Consumer<Result<Watch>> done) {
     openedOn = stack;
+    long ring = stack.ringId().map(Id::middle).orElse(0L);
+    WatchTarget target = what;
+    if (!from.position().isStart() && from.ring() == ring) {
+      target = what.from(from.position());
+    } else if (!from.position().isStart()) {
+      reset(stack);
+    }
     WatchListener events =
-        (batch, taken) -> deliver(stack, batch.stream().map(LiveWatch::change).toList(), taken);
-    StoreLayer.store(stack).watch(what, events).proceed(done, watch -> watch.whenAdmitted(done));
+        (batch, taken) -> {
+          List<StoreChange> changes = new ArrayList<>(batch.size());
+          String position = GatewayStore.START;
+          for (WatchEvent event : batch) {
+            if (event instanceof WatchEvent.Reached reached) {
+              position = new ResumeToken(ring, reached.position()).format(what);
+            } else {
+              changes.add(change(event));
+            }
+          }
+          deliver(stack, Collections.unmodifiableList(changes), position, taken);
+        };
+    StoreLayer.store(stack).watch(target, events).proceed(done, watch -> watch.whenAdmitted(done));
+  }
+
+  private void reset(ProtocolStack stack) {
+    deliver(stack, List.of(new ArcReset(Arc.CIRCLE)), GatewayStore.START, () -> {});
   }
 
   void reopen() {
@@ -86,8 +113,8 @@ final class LiveWatch implements StoreWatch {
                   if (known != null && stack.equals(openedOn)) {
                     done.accept(Result.ok(known));
                   } else {
-                    deliver(stack, List.of(new ArcReset(Arc.CIRCLE)), () -> {});
-                    open(stack, done);
+                    reset(stack);
+                    open(stack, ResumeToken.START, done);
                   }
                 })
             .onLoop()
@@ -108,18 +135,21 @@ final class LiveWatch implements StoreWatch {
   }
 
   /** Runs after all earlier calls, including those of a previous stack. */
-  private void deliver(ProtocolStack stack, List<StoreChange> changes, Runnable taken) {
-    delivered = delivered.thenComposeAsync(before -> take(changes), lane);
+  private void deliver(
+      ProtocolStack stack, List<StoreChange> changes, String position, Runnable taken) {
+    delivered = delivered.thenComposeAsync(before -> take(changes, position), lane);
     var unused = delivered.whenComplete((done, thrown) -> calls.enter(stack, taken));
   }
 
   // Justification for the broad catch: a failure of the application must not end the node.
   @SuppressWarnings("IllegalCatch")
-  private CompletionStage<Void> take(List<StoreChange> changes) {
+  private CompletionStage<Void> take(List<StoreChange> changes, String position) {
     CompletionStage<?> taking = CompletableFuture.completedFuture(null);
     try {
       taking =
-          closed ? taking : Objects.requireNonNull(listener.apply(changes), "it returned null");
+          closed
+              ? taking
+              : Objects.requireNonNull(listener.changed(changes, position), "it returned null");
     } catch (Throwable thrown) {
       taking = CompletableFuture.failedFuture(thrown);
     }

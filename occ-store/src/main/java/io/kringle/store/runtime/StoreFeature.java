@@ -1,16 +1,22 @@
 package io.kringle.store.runtime;
 
 import io.kringle.KringleStore;
+import io.kringle.StoreWatch;
+import io.kringle.common.RequestKey;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
+import io.kringle.replication.WatchTarget;
+import io.kringle.store.GatewayStore;
 import io.kringle.store.StoreConfig;
 import io.kringle.store.protocol.Store;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /** Installs the key-value store in a node. */
 public final class StoreFeature implements Feature {
@@ -65,13 +71,32 @@ public final class StoreFeature implements Feature {
             context.handlers().concurrent(LiveStore.UPDATES),
             context.handlers().concurrent("the function of a transaction"),
             context.payloadTypes(),
-            0));
+            0,
+            Optional.empty()));
   }
 
-  private record Api(LiveStore store) implements FeatureRuntime {
+  private record Api(LiveStore store) implements FeatureRuntime, GatewayStore {
     @Override
     public Map<Class<?>, Object> apis() {
-      return Map.of(KringleStore.class, store);
+      return Map.of(KringleStore.class, store, GatewayStore.class, this);
+    }
+
+    @Override
+    public KringleStore once(RequestKey key) {
+      return store.once(key);
+    }
+
+    @Override
+    public CompletionStage<StoreWatch> watch(
+        String what, boolean isPrefix, String position, Listener listener) {
+      WatchTarget target = isPrefix ? WatchTarget.prefix(what) : WatchTarget.key(what);
+      return store
+          .watches()
+          .open(
+              target.resumable(),
+              ResumeToken.parse(position, target),
+              listener,
+              store.handlers().onLoop());
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.kringle.StoreWatch;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.replication.WatchTarget;
+import io.kringle.store.GatewayStore;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,9 +28,14 @@ record StoreWatches(CallQueue calls, Set<LiveWatch> open) {
       WatchTarget what,
       Function<List<StoreChange>, CompletionStage<?>> listener,
       Handlers handlers) {
+    return open(what, ResumeToken.START, (changes, position) -> listener.apply(changes), handlers);
+  }
+
+  KringleFuture<StoreWatch> open(
+      WatchTarget what, ResumeToken from, GatewayStore.Listener listener, Handlers handlers) {
     LiveWatch watch = new LiveWatch(calls, handlers, what, listener, open::remove);
     KringleFuture<StoreWatch> opening =
-        watch.open().onLoop().thenRun(() -> open.add(watch)).onLoop().thenApply(added -> watch);
+        watch.open(from).onLoop().thenRun(() -> open.add(watch)).onLoop().thenApply(added -> watch);
     return calls.own(opening, StoreWatch::close, watch::close);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.KringleFuture;
 import io.kringle.StoreChange;
 import io.kringle.StoreWatch;
+import io.kringle.store.GatewayStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,16 +27,16 @@ final class RestartingWatchTest {
   private boolean hasFailed;
 
   private static final class FakeWatch implements StoreWatch {
-    final RestartingWatch.Listener listener;
+    final GatewayStore.Listener listener;
     boolean isClosed;
 
-    FakeWatch(RestartingWatch.Listener listener) {
+    FakeWatch(GatewayStore.Listener listener) {
       this.listener = listener;
     }
 
     /** Returns whether the watch may deliver further changes. */
     boolean deliver(StoreChange... changes) {
-      return listener.apply(List.of(changes)).toCompletableFuture().isDone();
+      return listener.changed(List.of(changes), "position").toCompletableFuture().isDone();
     }
 
     @Override
@@ -49,7 +50,7 @@ final class RestartingWatchTest {
     }
   }
 
-  private CompletionStage<StoreWatch> open(RestartingWatch.Listener listener) {
+  private CompletionStage<StoreWatch> open(String position, GatewayStore.Listener listener) {
     if (isRefusing) {
       throw new IllegalStateException("the node is stopping");
     }
@@ -58,7 +59,7 @@ final class RestartingWatchTest {
     return CompletableFuture.completedFuture(opened);
   }
 
-  private CompletionStage<?> take(List<StoreChange> changes) {
+  private CompletionStage<?> take(List<StoreChange> changes, String position) {
     for (StoreChange change : changes) {
       if (change instanceof StoreChange.Entry entry) {
         known.add(entry.key());
@@ -69,7 +70,7 @@ final class RestartingWatchTest {
     return taken;
   }
 
-  private void fail() {
+  private void fail(Throwable reason) {
     hasFailed = true;
   }
 
@@ -79,7 +80,7 @@ final class RestartingWatchTest {
 
   @Test
   void resetOfOneArcRestartsWatchAndResendsAllKeys() {
-    watch.open();
+    watch.open(GatewayStore.START);
     assertThat(watches.get(0).deliver(put("a1"), put("a2"), put("b"))).isTrue();
 
     assertThat(watches.get(0).deliver(ONE_ARC, put("a1"))).isFalse();
@@ -94,7 +95,7 @@ final class RestartingWatchTest {
 
   @Test
   void closingDuringResetDoesNotRestartWatch() {
-    watch.open();
+    watch.open(GatewayStore.START);
     taken = new CompletableFuture<>();
 
     watches.get(0).deliver(ONE_ARC);
@@ -106,7 +107,7 @@ final class RestartingWatchTest {
 
   @Test
   void watchFailsIfRestartIsRefused() {
-    watch.open();
+    watch.open(GatewayStore.START);
     isRefusing = true;
 
     watches.get(0).deliver(ONE_ARC);

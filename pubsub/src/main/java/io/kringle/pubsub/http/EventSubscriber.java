@@ -5,9 +5,13 @@ import io.kringle.KringleException;
 import io.kringle.MissedMessages;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
+import io.kringle.UnfinishedException;
+import io.kringle.http.model.EndedJson;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.stream.EventQueue;
 import io.kringle.http.stream.QueuedEvent;
+import io.kringle.http.work.Assignee;
+import io.kringle.http.work.ItemReport;
 import io.kringle.spi.ClientFailureException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -26,7 +30,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * unacknowledged one can time out. If the client has acknowledged nothing in that time, it is stuck
  * or gone, and its stream ends.
  */
-final class EventSubscriber implements TopicHandler {
+final class EventSubscriber implements TopicHandler, Assignee {
+  private static final int MAX_REASON_BYTES = 64 << 10;
+
+  private static final EndedJson STALLED =
+      new EndedJson("the client has acknowledged nothing within ack-timeout", true);
+
   /** A stream with more bytes in its queue declines anycasts. */
   private static final long MAX_QUEUED_BYTES = 4 << 20;
 
@@ -35,9 +44,9 @@ final class EventSubscriber implements TopicHandler {
   private final TopicJson.Accepted anycastReply;
   private final SubscriptionQuery options;
   private final UnacknowledgedMessages unacknowledged;
-  private final CompletableFuture<Void> stalled = new CompletableFuture<>();
+  private final CompletableFuture<Void> left = new CompletableFuture<>();
 
-  private volatile boolean isNodeStopping;
+  private volatile boolean isStalled;
 
   /** Whether the timeout of a message is running. Guarded by this. */
   private boolean isTiming;
@@ -54,32 +63,63 @@ final class EventSubscriber implements TopicHandler {
     return events;
   }
 
-  UnacknowledgedMessages unacknowledged() {
-    return unacknowledged;
+  /** Completes when the client takes no more messages. Those that it still has are given back. */
+  CompletionStage<Void> left() {
+    return left;
   }
 
-  /** Completes when the client of a group has stopped acknowledging. */
-  CompletionStage<Void> stalled() {
-    return stalled;
+  @Override
+  public int maxResultBytes() {
+    return MAX_REASON_BYTES;
   }
 
-  /** Ends the stream, for which no message is to blame. */
-  void nodeStops() {
-    isNodeStopping = true;
-    events.end();
+  @Override
+  public void check(ItemReport report) {
+    ItemReport.refuseIf(
+        report.isFinal() && options.group().isEmpty(), "no-retry", "groups and tasks");
+    ItemReport.refuseIf(report.retryAfter().isPresent(), "retry-after", "tasks");
+    ItemReport.refuseIf(report.error().isPresent(), "error", "calls and commands");
+  }
+
+  @Override
+  public boolean apply(ItemReport report) {
+    if (report.isCumulative()) {
+      return unacknowledged.acknowledgeUpTo(report.number()) > 0;
+    }
+    return report.isReturned()
+        || report
+            .failure()
+            .map(reason -> unacknowledged.fail(report.number(), reason))
+            .orElseGet(() -> unacknowledged.acknowledge(report.number()) > 0);
+  }
+
+  @Override
+  public boolean heartbeat(long number) {
+    return unacknowledged.pending(number).isPresent();
+  }
+
+  /** No message is to blame. */
+  @Override
+  public void retire(EndedJson reason) {
+    left.complete(null);
+    events.end(reason);
   }
 
   /** Fails the message of a group that the client was handling, because it may have killed it. */
-  void disconnected() {
-    if (options.group().isPresent() && !isNodeStopping && !stalled.isDone()) {
+  @Override
+  public void disconnect() {
+    if (options.group().isPresent() && !left.isDone()) {
+      String reason = "the client disconnected without acknowledging the message";
       unacknowledged
           .oldest()
-          .ifPresent(
-              oldest ->
-                  oldest.completeExceptionally(
-                      new ClientFailureException(
-                          "the client disconnected without acknowledging the message")));
+          .ifPresent(oldest -> oldest.completeExceptionally(UnfinishedException.lost(reason)));
     }
+    left.complete(null);
+  }
+
+  @Override
+  public boolean isStalled() {
+    return isStalled;
   }
 
   /** Returns the options for the group, which leaves the timeouts to this class if it has them. */
@@ -146,7 +186,7 @@ final class EventSubscriber implements TopicHandler {
   private void timeOldest() {
     CompletableFuture<Void> oldest;
     synchronized (this) {
-      oldest = isTiming || stalled.isDone() ? null : unacknowledged.oldest().orElse(null);
+      oldest = isTiming || left.isDone() ? null : unacknowledged.oldest().orElse(null);
       isTiming |= oldest != null;
     }
     if (oldest != null) {
@@ -165,8 +205,8 @@ final class EventSubscriber implements TopicHandler {
             && oldest.completeExceptionally(
                 new ClientFailureException("the client did not acknowledge the message in time"));
     if (hasTimedOut && unacknowledged.acknowledgements() == acknowledgementsBefore) {
-      stalled.complete(null);
-      events.end();
+      isStalled = true;
+      retire(STALLED);
     }
     synchronized (this) {
       isTiming = false;
@@ -184,9 +224,7 @@ final class EventSubscriber implements TopicHandler {
 
   @Override
   public void ended(KringleException reason) {
-    TopicJson.Ended json = new TopicJson.Ended(String.valueOf(reason.getMessage()));
-    put(QueuedEvent.of(QueuedEvent.json("ended", json)));
-    events.end();
+    events.end(EndedJson.of(reason));
   }
 
   /** An anycast has no id, and is not acknowledged. */
@@ -204,9 +242,7 @@ final class EventSubscriber implements TopicHandler {
 
   /** The queue is large enough that it rejects an event only when it is closed. */
   private CompletionStage<Void> put(QueuedEvent event) {
-    if (!offer(event)) {
-      events.end();
-    }
+    offer(event);
     return event.sent();
   }
 

@@ -14,6 +14,7 @@ import io.kringle.SubscribeOptions.Start;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
+import io.kringle.http.work.StreamRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,7 @@ record SubscriptionQuery(
           integer("max-attempts"),
           duration("retry-delay"),
           flag("acknowledge"),
+          StreamRegistry.HEARTBEATS,
           choice("accept", List.of("anycast")));
 
   /** Parses the query and the header {@code Last-Event-ID}. */
@@ -59,6 +61,10 @@ record SubscriptionQuery(
     if (isAcknowledged && group.isEmpty() && durable.isEmpty()) {
       throw badRequest(
           "the parameter 'acknowledge' requires a durable subscription or a consumer group");
+    }
+    if (query.flag(StreamRegistry.HEARTBEATS.name()) && !isAcknowledged) {
+      throw badRequest(
+          "the parameter 'heartbeats' requires a stream whose messages are acknowledged");
     }
     for (String name : List.of("ack-timeout", "max-attempts", "retry-delay")) {
       if (query.text(name).isPresent() && group.isEmpty()) {

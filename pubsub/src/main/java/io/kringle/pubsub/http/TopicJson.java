@@ -1,5 +1,6 @@
 package io.kringle.pubsub.http;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.kringle.Headers;
 import io.kringle.TopicMessage;
@@ -12,22 +13,29 @@ import java.util.Optional;
 public final class TopicJson {
   private TopicJson() {}
 
-  /**
-   * The data of the first event of a stream; {@code acknowledge} is the path for acknowledgements.
-   */
+  /** The data of the first event of a stream; {@code answers} is the path for acknowledgements. */
   public record Subscribed(
-      Optional<Long> after, Optional<String> group, Optional<String> acknowledge) {}
+      Optional<Long> after, Optional<String> group, Optional<String> answers) {}
 
   /**
    * The data of a {@code missed} event: the count and the first of the messages no longer retained.
    */
   public record Missed(long missed, long from) {}
 
-  /** The data of an {@code ended} event. */
-  public record Ended(String reason) {}
+  /** The request of a batch of messages. */
+  public record Batch(@JsonProperty(required = true) List<NewMessage> messages) {}
 
-  /** The response to an acknowledgement: the number of messages that it covered. */
-  public record Acknowledged(int acknowledged) {}
+  /**
+   * A message of a batch; its {@code key} is as the header {@code Idempotency-Key} of a single one.
+   */
+  public record NewMessage(Optional<String> value, Optional<String> base64, Optional<String> key) {}
+
+  /** The response to a batch, in the order of its messages. */
+  public record Results(List<Result> results) {}
+
+  /** The result of a message; {@code type} and {@code detail} describe a failure. */
+  public record Result(
+      int status, Optional<Long> sequence, Optional<String> type, Optional<String> detail) {}
 
   /** The reply of an event stream that accepts an anycast. */
   public record Accepted(String acceptedBy, long subscriber) {}

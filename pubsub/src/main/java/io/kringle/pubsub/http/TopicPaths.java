@@ -5,7 +5,7 @@ public final class TopicPaths {
   public static final String TOPICS = "/v1/topics";
   public static final String TOPIC = TOPICS + "/{topic:TOPIC}";
   public static final String STATUS = TOPIC + "/status";
-  public static final String ACK = TOPIC + "/streams/{stream}/ack";
+  public static final String BATCH = TOPIC + "/batch";
   public static final String ANYCAST = TOPIC + "/anycast";
   public static final String RETENTION = TOPIC + "/retention";
   public static final String DURABLE = TOPIC + "/durable/{name...}";

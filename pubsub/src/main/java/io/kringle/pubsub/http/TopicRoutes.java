@@ -35,8 +35,8 @@ import io.kringle.TopicStatus;
 import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Grant;
 import io.kringle.http.model.JsonBytes;
-import io.kringle.http.model.Utf8;
 import io.kringle.http.route.Body;
+import io.kringle.http.route.IdempotencyKey;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
@@ -46,7 +46,6 @@ import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
 import io.kringle.http.server.Response;
 import io.kringle.pubsub.TopicListing;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -56,9 +55,6 @@ import java.util.function.Predicate;
 
 /** The HTTP endpoints for topics, dead letters and broadcasts. */
 public final class TopicRoutes implements RouteProvider {
-  /** As in draft-ietf-httpapi-idempotency-key-header, but without the quotes. */
-  private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
-
   private static final Map<String, AnycastOptions.Order> ORDERS =
       Map.of(
           "near",
@@ -83,9 +79,7 @@ public final class TopicRoutes implements RouteProvider {
           "binary-anycast",
           Body.TEXT,
           "missed",
-          Body.json(TopicJson.Missed.class),
-          "ended",
-          Body.json(TopicJson.Ended.class));
+          Body.json(TopicJson.Missed.class));
 
   @Override
   public String tag() {
@@ -126,7 +120,7 @@ public final class TopicRoutes implements RouteProvider {
                     noContentOr404(request.node().topics().delete(topic), absent(topic))),
         post("publish", TopicPaths.TOPIC, PUBLISH, "[publishes](#publishing) a message")
             .statuses(202, 413, 415)
-            .messageHeaders(text(IDEMPOTENCY_KEY))
+            .messageHeaders(IdempotencyKey.HEADER)
             .accepts(Body.BYTES)
             .returns(Body.json(PublishResult.class), 202)
             .to(TopicRoutes::publish),
@@ -136,11 +130,12 @@ public final class TopicRoutes implements RouteProvider {
             .headers(integer("Last-Event-ID"))
             .events(TopicStreams.GAUGE, EVENTS)
             .to(TopicStreams::open),
-        post("acknowledgeMessages", TopicPaths.ACK, WORK, "[acknowledges](#acknowledging) messages")
-            .parameters(integer("message"), integer("upto"))
-            .statuses(200, 404)
-            .returns(TopicJson.Acknowledged.class)
-            .to(TopicStreams::acknowledge),
+        post("publishAll", TopicPaths.BATCH, PUBLISH, "[publishes](#publishing) many messages")
+            .statuses(200, 413, 415)
+            .messageHeaders()
+            .accepts(TopicJson.Batch.class)
+            .returns(TopicJson.Results.class)
+            .to(MessageBatches::publish),
         post(
                 "anycast",
                 TopicPaths.ANYCAST,
@@ -220,7 +215,7 @@ public final class TopicRoutes implements RouteProvider {
   }
 
   private static CompletionStage<Response> publish(Request request, String topic) {
-    Optional<String> key = request.header(IDEMPOTENCY_KEY).map(TopicRoutes::decode);
+    Optional<String> key = IdempotencyKey.text(request);
     Headers headers = request.messageHeaders();
     KringleTopics topics = request.node().topics();
     return request
@@ -231,12 +226,6 @@ public final class TopicRoutes implements RouteProvider {
                     ? topics.publishOnce(topic, key.get(), payload, headers)
                     : topics.publish(topic, payload, headers))
         .thenApply(published -> json(202, published));
-  }
-
-  /** The server decodes headers as ISO 8859-1. */
-  private static String decode(String header) {
-    return Utf8.decode(header.getBytes(StandardCharsets.ISO_8859_1))
-        .orElseThrow(() -> badRequest(IDEMPOTENCY_KEY + " is not UTF-8"));
   }
 
   private static CompletionStage<Response> anycast(Request request, String topic) {

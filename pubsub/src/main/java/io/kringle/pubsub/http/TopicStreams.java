@@ -1,24 +1,21 @@
 package io.kringle.pubsub.http;
 
-import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.Responses.json;
 
 import io.kringle.KringleTopics;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
-import io.kringle.http.route.Parameters;
+import io.kringle.http.model.EndedJson;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.StreamSlots;
 import io.kringle.http.server.Response;
 import io.kringle.http.stream.EventStream;
 import io.kringle.http.stream.QueuedEvent;
-import java.util.Map;
+import io.kringle.http.work.OpenStream;
+import io.kringle.http.work.StreamRegistry;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -28,14 +25,10 @@ import java.util.concurrent.atomic.AtomicLong;
 final class TopicStreams {
   static final String GAUGE = "kringle.http.event.streams";
 
-  private record StreamKey(String topic, String id) {}
-
-  // Justification: the event is sent once, and never compared.
-  @SuppressWarnings("ArrayRecordComponent")
-  private record Opened(byte[] firstEvent, Runnable cancel) {}
+  /** A subscription, which starts after a message, or a membership of a group. */
+  private record Opened(Optional<Long> after, Runnable cancel) {}
 
   private final AtomicLong numbers = new AtomicLong();
-  private final Map<StreamKey, EventSubscriber> open = new ConcurrentHashMap<>();
 
   private TopicStreams() {}
 
@@ -54,49 +47,46 @@ final class TopicStreams {
             new TopicJson.Accepted(request.node().id(), streams.numbers.incrementAndGet()),
             options,
             buffer);
-    // Random, so that an acknowledgement from before a restart cannot match a new stream.
-    StreamKey key = new StreamKey(topic, UUID.randomUUID().toString());
-    Optional<String> ackPath =
-        Optional.of(request.path() + "/streams/" + key.id() + "/ack")
-            .filter(path -> options.isAcknowledged());
-    streams.open.put(key, subscriber);
-    slot.onShutdown(subscriber::nodeStops);
-    Runnable release =
-        () -> {
-          streams.open.remove(key);
-          slot.release();
-        };
     KringleTopics topics = request.node().topics().onLoop();
     CompletionStage<Opened> opened =
         options.group().isPresent()
             ? topics
                 .join(topic, options.group().get(), subscriber, subscriber.groupOptions())
-                .thenApply(member -> new Opened(joined(options.group(), ackPath), member::leave))
+                .thenApply(member -> new Opened(Optional.empty(), member::leave))
             : topics
                 .subscribe(topic, subscriber, options.subscribe().buffer(buffer, slot.bytes()))
-                .thenApply(made -> new Opened(subscribed(made.first() - 1, ackPath), made::cancel));
+                .thenApply(made -> new Opened(Optional.of(made.first() - 1), made::cancel));
     return opened
         .whenComplete(
             (stream, failure) -> {
               if (failure != null) {
-                release.run();
+                slot.release();
                 subscriber.events().end();
               } else {
                 // The stream itself ends only once the client has read what is queued.
-                var unused = subscriber.stalled().thenRun(stream.cancel());
+                var unused = subscriber.left().thenRun(stream.cancel());
               }
             })
         .thenApply(
-            stream ->
-                EventStream.response(
-                    request,
-                    stream.firstEvent(),
+            stream -> {
+              if (options.isAcknowledged()) {
+                OpenStream open =
+                    StreamRegistry.of(request.context()).add(request, topic, subscriber);
+                return open.respond(
+                    subscribed(stream, options, Optional.of(open.path())),
                     subscriber.events(),
-                    () -> {
-                      release.run();
-                      subscriber.disconnected();
-                      stream.cancel().run();
-                    }));
+                    slot);
+              }
+              slot.onShutdown(() -> subscriber.retire(EndedJson.NODE_STOPS));
+              return EventStream.response(
+                  request,
+                  subscribed(stream, options, Optional.empty()),
+                  subscriber.events(),
+                  () -> {
+                    slot.release();
+                    subscriber.disconnect();
+                  });
+            });
   }
 
   private static void authorize(Grant caller, String topic, SubscriptionQuery options) {
@@ -108,38 +98,11 @@ final class TopicStreams {
             : caller.topicDenial(Role.READ, topic));
   }
 
-  private static byte[] joined(Optional<String> group, Optional<String> ackPath) {
-    return QueuedEvent.json(
-        "subscribed", new TopicJson.Subscribed(Optional.empty(), group, ackPath));
-  }
-
-  private static byte[] subscribed(long after, Optional<String> ackPath) {
-    return QueuedEvent.json(
-        after,
-        "subscribed",
-        new TopicJson.Subscribed(Optional.of(after), Optional.empty(), ackPath));
-  }
-
-  static CompletionStage<Response> acknowledge(Request request, String topic, String id) {
-    Optional<String> one = request.query().text("message");
-    Optional<String> upTo = request.query().text("upto");
-    if (one.isPresent() == upTo.isPresent()) {
-      throw badRequest("specify either ?message=N or ?upto=N");
-    }
-    EventSubscriber stream = of(request).open.get(new StreamKey(topic, id));
-    if (stream == null) {
-      throw new ProblemException(
-          404,
-          "the event stream for topic '"
-              + topic
-              + "' is not open on this node; its unacknowledged messages will be redelivered");
-    }
-    int count =
-        one.isPresent()
-            ? stream.unacknowledged().acknowledge(Parameters.number("message", one.get(), 1))
-            : stream
-                .unacknowledged()
-                .acknowledgeUpTo(Parameters.number("upto", upTo.orElseThrow(), 1));
-    return CompletableFuture.completedFuture(json(200, new TopicJson.Acknowledged(count)));
+  private static byte[] subscribed(
+      Opened stream, SubscriptionQuery options, Optional<String> answers) {
+    TopicJson.Subscribed json = new TopicJson.Subscribed(stream.after(), options.group(), answers);
+    return stream.after().isPresent()
+        ? QueuedEvent.json(stream.after().get(), "subscribed", json)
+        : QueuedEvent.json("subscribed", json);
   }
 }

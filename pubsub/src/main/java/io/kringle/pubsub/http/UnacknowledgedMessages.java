@@ -57,7 +57,7 @@ final class UnacknowledgedMessages {
     return waiting.values().stream().filter(each -> !each.isDone()).findFirst();
   }
 
-  /** Returns the number of messages that the client has acknowledged so far. */
+  /** Returns the number of messages that the client has acknowledged or failed so far. */
   long acknowledgements() {
     return acknowledgements.get();
   }
@@ -65,6 +65,12 @@ final class UnacknowledgedMessages {
   /** Acknowledges a message; returns 1, or 0 if it was not waiting. */
   int acknowledge(long sequence) {
     return complete(takeOne(sequence));
+  }
+
+  /** Fails a message, which shows that the client is alive; returns whether it was waiting. */
+  boolean fail(long sequence, RuntimeException reason) {
+    acknowledgements.incrementAndGet();
+    return takeOne(sequence).values().stream().anyMatch(one -> one.completeExceptionally(reason));
   }
 
   /** Acknowledges a message and all that were sent before it; returns how many were waiting. */

@@ -8,6 +8,7 @@ import io.kringle.replication.CollectionKind;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.service.LeaderRequest;
+import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -82,7 +83,8 @@ public sealed interface ConsumerMessage extends Message {
    * A message that a group has failed to handle, and the number of its failures; {@code last} is
    * present if the message is due to become a dead letter.
    */
-  record FailedMessage(long sequence, int failures, Optional<LastFailure> last) {}
+  record FailedMessage(
+      long sequence, int failures, Optional<LastFailure> last, @Added int losses) {}
 
   /** When, where and why the last attempt has failed; the time is in milliseconds since 1970. */
   record LastFailure(long time, String worker, String reason) {

@@ -6,6 +6,7 @@ import io.kringle.pubsub.GroupName;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.LeaderRequest;
+import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -88,12 +89,15 @@ public sealed interface GroupMessage extends Message {
     }
 
     /** Returns why a message that the member has returned has failed. */
-    public String reasonOf(long sequence) {
-      return reasons.stream()
-          .filter(reason -> reason.sequence() == sequence && !reason.text().isEmpty())
-          .map(FailureReason::text)
-          .findFirst()
-          .orElse("its member rejected it");
+    public FailureReason reasonOf(long sequence) {
+      FailureReason given =
+          reasons.stream()
+              .filter(reason -> reason.sequence() == sequence)
+              .findFirst()
+              .orElseGet(() -> new FailureReason(sequence, "", false, false));
+      return given.text().isEmpty()
+          ? new FailureReason(sequence, "its member rejected it", given.isFinal(), given.isLost())
+          : given;
     }
 
     private static List<Long> numbers(String name, List<Long> numbers) {
@@ -103,7 +107,7 @@ public sealed interface GroupMessage extends Message {
   }
 
   /** Why a member could not handle a message. */
-  record FailureReason(long sequence, String text) {
+  record FailureReason(long sequence, String text, @Added boolean isFinal, @Added boolean isLost) {
     public FailureReason {
       text = Ranges.cut(text, ConsumerMessage.LastFailure.MAX_REASON_LENGTH);
     }

@@ -342,6 +342,7 @@ public final class Topics implements TopicOperations {
 
   /** Warns of a token that approaches its share of this node's topics. */
   public void health(HealthReport report) {
+    groups.health(report);
     topics
         .largestUser()
         .filter(FairShare.Largest::isNearShare)

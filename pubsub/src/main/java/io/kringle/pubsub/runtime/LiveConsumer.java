@@ -13,6 +13,7 @@ import io.kringle.node.spi.Envelope;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.observe.HandlerCall;
+import io.kringle.pubsub.Rejection;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.DeadLetterNote;
@@ -171,9 +172,9 @@ abstract class LiveConsumer {
   }
 
   /** Calls the handler on its lane; {@code handled} learns why it has failed, if it has. */
-  final void handle(TopicOperations.Event event, Consumer<Optional<String>> handled) {
+  final void handle(TopicOperations.Event event, Consumer<Optional<Rejection>> handled) {
     if (closed) {
-      handled.accept(Optional.of("its member was closed"));
+      handled.accept(Optional.of(new Rejection(Rejection.Kind.DECLINED, "its member was closed")));
       return;
     }
     Handlers.call(
@@ -181,27 +182,33 @@ abstract class LiveConsumer {
             call(message(event), this::accept)
                 .whenComplete(
                     (value, failure) ->
-                        handled.accept(Optional.ofNullable(failure).map(ApiFailures::reason))),
-        error -> handled.accept(Optional.of(ApiFailures.reason(error))));
+                        handled.accept(Optional.ofNullable(failure).map(this::rejection))),
+        error -> handled.accept(Optional.of(rejection(error))));
   }
 
   /** Like {@link #handle}, for a notice of missed messages. A closed consumer ignores it. */
-  final void report(MissedMessages gap, Consumer<Optional<String>> handled) {
+  final void report(MissedMessages gap, Consumer<Optional<Rejection>> handled) {
     if (!closed) {
       Handlers.call(
           () ->
               Handlers.stageOf(() -> handler.acceptMissed(gap).thenRun(() -> {}))
                   .whenComplete((none, failure) -> reported(gap, failure, handled)),
-          error -> handled.accept(Optional.of(ApiFailures.reason(error))));
+          error -> handled.accept(Optional.of(rejection(error))));
     }
   }
 
+  private Rejection rejection(Throwable thrown) {
+    return topics.handlers().isInterrupted()
+        ? new Rejection(Rejection.Kind.DECLINED, "its member has stopped")
+        : Rejection.of(thrown);
+  }
+
   private void reported(
-      MissedMessages gap, @Nullable Throwable failure, Consumer<Optional<String>> handled) {
+      MissedMessages gap, @Nullable Throwable failure, Consumer<Optional<Rejection>> handled) {
     if (failure != null) {
       topics.handlers().failed(name, "the notice of " + gap, failure);
     }
-    handled.accept(Optional.ofNullable(failure).map(ApiFailures::reason));
+    handled.accept(Optional.ofNullable(failure).map(this::rejection));
   }
 
   // Justification: the result of the stage is never read.

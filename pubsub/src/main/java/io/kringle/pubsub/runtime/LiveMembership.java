@@ -10,6 +10,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.pubsub.Rejection;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.protocol.admin.TopicIndex;
@@ -77,7 +78,7 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
     private final Map<Long, Runnable> waiting = new ConcurrentHashMap<>();
 
     /** Used in steps of the node. */
-    private String lastFailure = "";
+    private Rejection lastFailure = Rejection.NONE;
 
     Inbox(ProtocolStack stack) {
       this.stack = stack;
@@ -86,7 +87,7 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
     @Override
     public void deliver(TopicOperations.Event event, Consumer<Boolean> handled) {
       long sequence = event.sequence();
-      Consumer<Optional<String>> answer =
+      Consumer<Optional<Rejection>> answer =
           failure -> {
             if (failure.isEmpty()) {
               waiting.remove(sequence);
@@ -99,17 +100,17 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
       }
     }
 
-    private void settle(Optional<String> failure, Consumer<Boolean> handled) {
+    private void settle(Optional<Rejection> failure, Consumer<Boolean> handled) {
       calls.enter(
           stack,
           () -> {
-            lastFailure = failure.orElse("");
+            lastFailure = failure.orElse(Rejection.NONE);
             handled.accept(failure.isEmpty());
           });
     }
 
     @Override
-    public String lastFailure() {
+    public Rejection lastFailure() {
       return lastFailure;
     }
 

@@ -93,13 +93,14 @@ class AcknowledgedStreamTest {
       return opening.substring(0, opening.indexOf(' '));
     }
 
-    String acknowledge(String what) throws IOException, InterruptedException {
+    /** Posts to a path below that of the stream, and returns the status. */
+    int report(String rest) throws IOException, InterruptedException {
       String data = opening.substring(opening.indexOf(' '));
-      String path = new ObjectMapper().readTree(data).path("acknowledge").asText();
+      String path = new ObjectMapper().readTree(data).path("answers").asText();
       return CLIENT
           .send(
-              at(path + "?" + what).POST(BodyPublishers.noBody()).build(), BodyHandlers.ofString())
-          .body();
+              at(path + "/" + rest).POST(BodyPublishers.noBody()).build(), BodyHandlers.ofString())
+          .statusCode();
     }
 
     /** Which it is after a second; here are three, in heartbeats. */
@@ -129,8 +130,8 @@ class AcknowledgedStreamTest {
       assertThat(stream.after()).as("nothing was acknowledged, whatever came").isEqualTo("0");
       assertThat(stream.next()).isEqualTo("1 one");
       assertThat(stream.next()).isEqualTo("2 two");
-      assertThat(stream.acknowledge("upto=2")).isEqualTo("{\"acknowledged\":2}");
-      assertThat(stream.acknowledge("upto=2")).isEqualTo("{\"acknowledged\":0}");
+      assertThat(stream.report("2?upto")).isEqualTo(204);
+      assertThat(stream.report("2?upto")).isEqualTo(404);
       stream.untilThePlaceIsWritten();
     }
     try (Stream stream = new Stream(at(path))) {
@@ -161,8 +162,8 @@ class AcknowledgedStreamTest {
     }
     try (Stream stream = new Stream(at(path))) {
       assertThat(List.of(stream.next(), stream.next())).containsOnly(notice, "3 six");
-      assertThat(stream.acknowledge("message=2")).isEqualTo("{\"acknowledged\":1}");
-      assertThat(stream.acknowledge("message=3")).isEqualTo("{\"acknowledged\":1}");
+      assertThat(stream.report("2")).isEqualTo(204);
+      assertThat(stream.report("3")).isEqualTo(204);
       Await.await().until(() -> status("readings").groups().get(0).offset() == 3);
     }
   }
@@ -179,8 +180,8 @@ class AcknowledgedStreamTest {
       assertThat(stream.next()).isEqualTo("1 one");
       assertThat(stream.next()).isEqualTo("2 two");
       assertThat(stream.next()).isEqualTo("3 three");
-      assertThat(stream.acknowledge("message=1")).isEqualTo("{\"acknowledged\":1}");
-      assertThat(stream.acknowledge("message=3")).isEqualTo("{\"acknowledged\":1}");
+      assertThat(stream.report("1")).isEqualTo(204);
+      assertThat(stream.report("3")).isEqualTo(204);
       stream.untilThePlaceIsWritten();
     }
     try (Stream stream = new Stream(at(path))) {
@@ -198,8 +199,8 @@ class AcknowledgedStreamTest {
       }
       assertThat(stream.lines.readLine()).isEmpty();
       assertThat(stream.lines.readLine()).as("silence").startsWith(":");
-      assertThat(stream.acknowledge("message=2")).contains("1");
-      assertThat(stream.acknowledge("message=1")).contains("1");
+      assertThat(stream.report("2")).isEqualTo(204);
+      assertThat(stream.report("1")).isEqualTo(204);
       assertThat(stream.next()).isEqualTo("5 5");
     }
   }
@@ -227,10 +228,10 @@ class AcknowledgedStreamTest {
       publish("jobs", "one", "two");
       assertThat(first.next()).isEqualTo("1 one");
       assertThat(first.next()).isEqualTo("2 two");
-      assertThat(first.acknowledge("message=1")).isEqualTo("{\"acknowledged\":1}");
+      assertThat(first.report("1")).isEqualTo(204);
       try (Stream other = new Stream(at(path))) {
         assertThat(other.next()).isEqualTo("2 two");
-        assertThat(other.acknowledge("upto=2")).isEqualTo("{\"acknowledged\":1}");
+        assertThat(other.report("2?upto")).isEqualTo(204);
       }
     }
   }
@@ -259,13 +260,9 @@ class AcknowledgedStreamTest {
   @ParameterizedTest
   @CsvSource({
     "GET, ?acknowledge, 400",
+    "GET, ?heartbeats, 400",
     "GET, ?group=g&acknowledge&ack-timeout=soon, 400",
     "GET, ?group=g&acknowledge&ack-timeout=1ms, 400",
-    "GET, /streams/x/ack, 405",
-    "POST, /streams/x/ack, 400",
-    "POST, /streams/x/ack?message=1&upto=1, 400",
-    "POST, /streams/x/ack?message=1, 404",
-    "POST, /streams/x/nak, 404",
   })
   void rejectsMalformedAcknowledgement(String method, String rest, int status)
       throws IOException, InterruptedException {
@@ -278,8 +275,8 @@ class AcknowledgedStreamTest {
   @Test
   void rejectsInvalidSequenceNumberInAcknowledgement() throws IOException, InterruptedException {
     try (Stream stream = new Stream(at("/v1/topics/numbers?durable=d&acknowledge"))) {
-      assertThat(stream.acknowledge("message=0")).contains("\"status\":400");
-      assertThat(stream.acknowledge("upto=x")).contains("\"status\":400");
+      assertThat(stream.report("0")).isEqualTo(400);
+      assertThat(stream.report("x?upto")).isEqualTo(400);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.replication.protocol;
 
 import io.kringle.Retention;
 import io.kringle.WriteCondition;
+import io.kringle.common.RequestKey;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Edit;
@@ -62,8 +63,8 @@ import io.kringle.spi.RestorePlan;
 
 /**
  * Assigns the numbers that identify replication's message types on the wire: 100 to 199, 300 to
- * 349, 459 to 463, and 500 to 569. It lists those of Raft, of requests and of the stored formats;
- * each subject adds its own. The ring registers {@code Peer} and {@code Endpoint}.
+ * 349, 459 to 463, 500 to 569, and 921 to 923. It lists those of Raft, of requests and of the
+ * stored formats; each subject adds its own. The ring registers {@code Peer} and {@code Endpoint}.
  */
 public final class ReplicationWireNumbers {
 
@@ -134,7 +135,9 @@ public final class ReplicationWireNumbers {
         .add(506, WriteOutcome.TooLarge.class)
         .add(507, WriteOutcome.Settled.class)
         .addCarried(514, ClientMessage.Locked.class)
-        .add(526, Edit.Attach.class);
+        .add(526, Edit.Attach.class)
+        .add(921, RequestKey.class)
+        .add(922, WriteOutcome.KeyUsed.class);
     schema.allowFromAllClients(ClientMessage.Locate.class);
   }
 
@@ -205,6 +208,7 @@ public final class ReplicationWireNumbers {
         .add(131, RowChange.class)
         .addCarried(132, LargeRecord.class)
         .addCarried(133, Stored.Value.class)
+        .addCarried(923, Stored.WriteReceipt.class)
         .addCarried(134, Entry.Audit.class)
         .addCarried(165, LedgerHead.class)
         .add(167, Retention.class)

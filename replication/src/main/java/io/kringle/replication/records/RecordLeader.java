@@ -24,6 +24,7 @@ public final class RecordLeader implements LeaderDuty {
   private final ArcLeader leader;
 
   public final HeldRequests held;
+  public final WriteReceipts receipts;
   private final RecordWriter writer;
   private final ExpiryQueue expiry;
   private final AlarmQueue alarms;
@@ -36,6 +37,7 @@ public final class RecordLeader implements LeaderDuty {
     Replica replica = leader.replica;
     this.leader = leader;
     this.held = new HeldRequests(replica.node.world, replica.node.callers);
+    this.receipts = new WriteReceipts(leader);
     this.writer = new RecordWriter(leader, this);
     this.reader = new RecordReader(leader, this);
     this.expiry = new ExpiryQueue(leader);
@@ -144,18 +146,20 @@ public final class RecordLeader implements LeaderDuty {
 
   @Override
   public boolean needsSweep() {
-    return alarms.needsSweep();
+    return alarms.needsSweep() || receipts.needsSweep();
   }
 
   @Override
   public void sweepBegins() {
     alarms.sweepBegins();
+    receipts.sweepBegins();
   }
 
   @Override
   public void sweep(List<DecodedRow> rows) {
     track(rows);
     tombstones.collect(rows);
+    receipts.sweep(rows);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.replication.Reads;
 import io.kringle.replication.StorageReader;
+import io.kringle.replication.Write;
 import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.RecordChecksum;
@@ -34,6 +35,17 @@ public final class RecordRows {
   /** Returns the reads of one record. */
   public static Reads reads(Codec codec, Id id, String key) {
     return reader -> load(codec, reader, id, key);
+  }
+
+  /** Returns the reads of a write. */
+  static Reads reads(Codec codec, Id id, Write write) {
+    return reader -> load(codec, reader, id, write);
+  }
+
+  /** Loads the rows that a write needs in a dry run, and returns the size of the record. */
+  public static int load(Codec codec, StorageReader reader, Id id, Write write) {
+    write.once().ifPresent(key -> reader.record(id, StorageKeys.ofReceipt(id, key)));
+    return load(codec, reader, id, write.key());
   }
 
   /** Loads the rows of a record in a dry run, and returns their size. */
@@ -118,7 +130,9 @@ public final class RecordRows {
     long bytes = 0;
     List<StoredRecord> chunk = source.scan(arc, after, maxBytes);
     while (!chunk.isEmpty() && chunk.stream().allMatch(row -> StorageKeys.isValue(row.key()))) {
-      chunk = source.scan(arc, Optional.of(StoredRecord.lastKey(chunk)), maxBytes);
+      // A busy counter may have a million receipts.
+      RecordKey last = StorageKeys.afterValues(StoredRecord.lastKey(chunk).id());
+      chunk = source.scan(arc, Optional.of(last), maxBytes);
     }
     for (StoredRecord row : chunk) {
       if (!StorageKeys.isValue(row.key())) {

@@ -10,6 +10,8 @@ import io.kringle.replication.arcs.leader.Proposals;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.messages.stored.RowRead;
+import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.RecordMessage.WriteRequest;
 import io.kringle.ring.Id;
@@ -40,7 +42,7 @@ public final class RecordWriter {
     leader.inOrder(
         id,
         request.bytes(),
-        RecordRows.reads(replica.node.codec, id, request.key()),
+        RecordRows.reads(replica.node.codec, id, request.write()),
         write::retry,
         done);
   }
@@ -115,8 +117,13 @@ public final class RecordWriter {
           proposals.isTooLarge(bytes)
               ? null
               : ProposedRecord.read(leader, id, write.key()).orElse(null);
-      if (record == null) {
+      RowRead<Stored.WriteReceipt> receipt = records.receipts.find(id, write);
+      if (record == null || receipt.isDamaged()) {
         done.accept(ClientMessage.NotLeader.UNKNOWN);
+        return;
+      }
+      if (receipt.value().isPresent()) {
+        replay(op, receipt.value().get());
         return;
       }
       Optional<ClientMessage.Reply> reply = record.replyToDuplicate(request);
@@ -132,6 +139,23 @@ public final class RecordWriter {
       }
     }
 
+    /** Stores the receipt again, so that the reply waits until the first one is committed. */
+    private void replay(Proposals.Operation op, Stored.WriteReceipt receipt) {
+      Optional<ClientMessage.Reply> refusal =
+          proposals.refusal(Proposals.Demand.NONE, request.token(), 1);
+      if (refusal.isPresent()) {
+        done.accept(refusal.get());
+        return;
+      }
+      int bytes = Stored.WriteReceipt.BYTES;
+      long index = leader.overlay.reserve(bytes);
+      records.receipts.store(
+          id, request.write().once().orElseThrow(), receipt.fingerprint(), receipt.outcome());
+      WriteOutcome outcome = WriteReceipts.replay(receipt, request.write());
+      String payer = proposals.charge(Proposals.Demand.NONE, request.token(), 1, bytes);
+      proposals.await(op, payer, bytes, () -> new DataReply.WriteReply(outcome, index), this);
+    }
+
     private void decide(Proposals.Operation op, ProposedRecord record, int bytes) {
       Write write = request.write();
       Overlay overlay = leader.overlay;
@@ -143,6 +167,7 @@ public final class RecordWriter {
       long now = replica.clock.now();
       WriteOutcome outcome = record.evaluate(write, now);
       int repeated = record.write(request, write, outcome, now);
+      records.receipts.note(record, write, outcome);
       String payer = proposals.charge(demand(write), request.token(), 1, bytes);
       proposals.await(
           op, payer, bytes + repeated, () -> new DataReply.WriteReply(outcome, index), this);

@@ -109,6 +109,9 @@ public final class RecordWrites {
       return Result.failed(
           Failure.Kind.OUTCOME_UNKNOWN, "unexpected reply from the leader: " + outcome);
     }
+    if (outcome instanceof WriteOutcome.KeyUsed) {
+      return Result.failed(WriteOutcome.KeyUsed.FAILURE);
+    }
     if (outcome instanceof WriteOutcome.TooLarge large && !write.is(Edit.Prepare.class)) {
       return Result.failed(
           Failure.Kind.TOO_LARGE,

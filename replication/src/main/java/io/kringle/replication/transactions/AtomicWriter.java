@@ -90,7 +90,10 @@ record AtomicWriter(ArcLeader leader, RecordLeader records, KnownIntents intents
     void dryRun(StorageReader reader) {
       long loaded = 0;
       for (int i = 0; i < keys.size() && loaded <= Overlay.MAX_ENTRY_BYTES; i++) {
-        loaded += RecordRows.load(replica.node.codec, reader, ids.get(i), keys.get(i));
+        loaded +=
+            i < writes.size()
+                ? RecordRows.load(replica.node.codec, reader, ids.get(i), writes.get(i))
+                : RecordRows.load(replica.node.codec, reader, ids.get(i), keys.get(i));
       }
     }
 
@@ -122,7 +125,9 @@ record AtomicWriter(ArcLeader leader, RecordLeader records, KnownIntents intents
       entryBytes = 0;
       for (int i = 0; i < keys.size() && overlay.covers(ids.get(i)); i++) {
         Optional<ProposedRecord> record = ProposedRecord.read(leader, ids.get(i), keys.get(i));
-        if (record.isEmpty()) {
+        if (record.isEmpty()
+            || (i < writes.size()
+                && records.receipts.find(ids.get(i), writes.get(i)).isDamaged())) {
           return false;
         }
         entryBytes +=
@@ -192,6 +197,7 @@ record AtomicWriter(ArcLeader leader, RecordLeader records, KnownIntents intents
         }
         for (int i = 0; i < writes.size(); i++) {
           rowBytes += found.get(i).write(first, writes.get(i), outcomes.get(i), now);
+          records.receipts.note(found.get(i), writes.get(i), outcomes.get(i));
         }
       } else {
         outcomes.clear();
@@ -214,6 +220,10 @@ record AtomicWriter(ArcLeader leader, RecordLeader records, KnownIntents intents
         return Verdict.SCATTERED;
       }
       for (int i = 0; i < writes.size(); i++) {
+        if (records.receipts.find(ids.get(i), writes.get(i)).value().isPresent()) {
+          // The separate prepare reports the key as used.
+          return Verdict.SCATTERED;
+        }
         WriteOutcome outcome = found.get(i).evaluate(writes.get(i), now);
         if (found.get(i).isLocked()
             || turns.isTakenByOther(keys.get(i), first.turn())

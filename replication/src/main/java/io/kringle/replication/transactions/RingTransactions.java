@@ -114,7 +114,8 @@ public final class RingTransactions implements Transactions {
     }
     if (writes.isEmpty()) {
       commitReads(reads, turn, timeout, done);
-    } else if (writes.size() == 1 && onlyRead.isEmpty()) {
+    } else if (writes.size() == 1 && onlyRead.isEmpty() && writes.get(0).once().isEmpty()) {
+      // With an idempotency key, a conflict would be remembered, and could not be retried.
       Write only = conditional.get(0);
       requests
           .writes()

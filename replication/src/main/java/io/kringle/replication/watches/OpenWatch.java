@@ -7,11 +7,13 @@ import io.kringle.common.Window;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchListener;
+import io.kringle.replication.WatchPosition;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.context.RequestContext;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.requests.ArcWalk;
 import io.kringle.replication.requests.OperationClient;
+import io.kringle.replication.watches.SharedPolls.Sent;
 import io.kringle.replication.watches.WatchMessage.WatchReply;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -40,7 +42,7 @@ import java.util.function.Predicate;
  * for memory; at most {@value #MAX_BATCHES} replies wait for the listener.
  */
 final class OpenWatch implements Watch {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
   private static final int MAX_BATCHES = 4;
 
@@ -58,7 +60,8 @@ final class OpenWatch implements Watch {
   private static final int CHANGE_BYTES = 128;
 
   private final RequestContext node;
-  private final OperationClient client;
+  private final SharedPolls polls;
+  private final long openedAt;
   private final WatchMemory memory;
   private final WatchTarget what;
   private final WatchListener listener;
@@ -92,18 +95,12 @@ final class OpenWatch implements Watch {
   private boolean isDelivering;
   private boolean isClosed;
 
-  /** When a poll was sent, on both clocks, and whether the leader may hold it. */
-  private record Sent(long now, long clock, boolean isHeld) {
-    long validUntil() {
-      return clock + TIMEOUT.toNanos();
-    }
-  }
-
   private record Batch(
       List<WatchEvent> events, WatchRange stretch, Optional<OptionalLong> asOf, long bytes) {}
 
   OpenWatch(
       OperationClient client,
+      SharedPolls polls,
       WatchMemory memory,
       WatchTarget what,
       WatchListener listener,
@@ -111,14 +108,22 @@ final class OpenWatch implements Watch {
       Consumer<OpenWatch> whenClosed) {
     this.node = client.node;
     this.whenAdmitted = whenAdmitted;
-    this.client = client;
+    this.polls = polls;
+    this.openedAt = node.world.clock();
     this.memory = memory;
     this.what = what;
     this.listener = listener;
     this.whenClosed = whenClosed;
     Id id = Id.ofKey(what.text());
     List<Arc> parts = what.isPrefix() ? ArcWalk.sectors(client) : List.of(new Arc(id, id.next()));
-    this.ranges = new WatchRanges(parts, what.fromNow());
+    this.ranges =
+        resumedFrom()
+            .map(position -> new WatchRanges(position, what.isPrefix() ? Id.ZERO : id.next()))
+            .orElseGet(() -> new WatchRanges(parts, what.fromNow()));
+  }
+
+  private Optional<WatchPosition> resumedFrom() {
+    return what.position().filter(position -> !position.isStart());
   }
 
   /**
@@ -131,7 +136,7 @@ final class OpenWatch implements Watch {
     if (awaitsReport) {
       ranges.all().forEach(range -> range.reported(clock));
     }
-    if (!awaitsReport || !isRingLarge()) {
+    if (!awaitsReport || !isRingLarge() || resumedFrom().isPresent()) {
       node.world.after(Duration.ZERO, this::pollAll);
     } else if (what.fromNow()) {
       node.world.after(Duration.ZERO, () -> beginWith(List.of(), now, clock));
@@ -301,12 +306,13 @@ final class OpenWatch implements Watch {
       Sent sent = new Sent(node.world.now(), node.world.clock(), range.isConfirmed());
       range.isPolling = true;
       WatchMessage.WatchRequest request = range.request(what, sent.validUntil());
-      client.execute(
-          request.at(),
+      polls.send(
           request,
-          node.deadline(TIMEOUT),
-          () -> isClosed,
-          result -> onReply(range, sent, reserved, ended, result));
+          sent,
+          new SharedPolls.Waiter(
+              openedAt,
+              () -> isClosed,
+              (shared, result) -> onReply(range, shared, reserved, ended, result)));
     }
   }
 
@@ -397,6 +403,9 @@ final class OpenWatch implements Watch {
     if (!isCurrent && ranges.unconfirmed().isEmpty()) {
       isCurrent = true;
       events.add(new WatchEvent.Current());
+    }
+    if (what.position().isPresent() && !events.isEmpty()) {
+      events.add(new WatchEvent.Reached(ranges.position()));
     }
     Optional<OptionalLong> asOf = Optional.empty();
     if (reply.reset()) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +36,7 @@ public final class WatchClient {
   private static final Duration MAX_IDLE = Duration.ofMinutes(5);
 
   private final OperationClient client;
+  private final SharedPolls polls;
   private final HintTree tree;
   private final WatchMemory memory;
   private final Set<OpenWatch> open = new LinkedHashSet<>();
@@ -43,6 +45,7 @@ public final class WatchClient {
 
   public WatchClient(OperationClient client, HintTree tree) {
     this.client = client;
+    this.polls = new SharedPolls(client);
     this.tree = tree;
     this.memory = new WatchMemory(HeapShares.WATCHES.of(client.node.world.maxHeapBytes()));
     this.fromTree = new Feed(Optional.empty());
@@ -50,14 +53,21 @@ public final class WatchClient {
   }
 
   public Result<Watch> open(WatchTarget what, WatchListener listener) {
-    long prefixes = open.stream().filter(watch -> watch.target().isPrefix()).count();
-    if (open.size() >= MAX_WATCHES || (what.isPrefix() && prefixes >= MAX_PREFIXES)) {
+    Set<String> prefixes =
+        open.stream()
+            .map(OpenWatch::target)
+            .filter(WatchTarget::isPrefix)
+            .map(WatchTarget::text)
+            .collect(Collectors.toSet());
+    boolean isNewPrefix = what.isPrefix() && !prefixes.contains(what.text());
+    if (open.size() >= MAX_WATCHES || (isNewPrefix && prefixes.size() >= MAX_PREFIXES)) {
       return Result.failed(
           Failure.Kind.OVERLOADED,
-          "too many watches on this node: %d are open, %d of them on key prefixes"
-              .formatted(open.size(), prefixes));
+          "too many watches on this node: %d are open, on %d different key prefixes"
+              .formatted(open.size(), prefixes.size()));
     }
-    OpenWatch watch = new OpenWatch(client, memory, what, listener, this::admitted, open::remove);
+    OpenWatch watch =
+        new OpenWatch(client, polls, memory, what, listener, this::admitted, open::remove);
     open.add(watch);
     watch.begin(tree);
     return Result.ok(watch);

@@ -69,6 +69,11 @@ public sealed interface WatchMessage extends ClientMessage {
       return new WatchRequest(at, to, text, exact, values, index, target, hold, fromKey, lagMillis);
     }
 
+    /** Returns a copy that equals the polls of other watchers who have come equally far. */
+    WatchRequest withoutLag() {
+      return new WatchRequest(at, to, text, exact, values, after, target, hold, fromKey, 0);
+    }
+
     /** Whether the watcher only needs to know which versions may be outdated. */
     public boolean isInvalidation() {
       return !exact && !values;

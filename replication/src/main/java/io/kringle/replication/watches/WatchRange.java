@@ -61,6 +61,11 @@ final class WatchRange {
     return from;
   }
 
+  /** Returns the index up to which all changes were received; 0 during the first state. */
+  long index() {
+    return index;
+  }
+
   Arc arc() {
     return new Arc(from, to);
   }

@@ -1,5 +1,6 @@
 package io.kringle.replication.watches;
 
+import io.kringle.replication.WatchPosition;
 import io.kringle.replication.watches.HintMessage.Gap;
 import io.kringle.replication.watches.WatchMessage.WatchRequest;
 import io.kringle.ring.Arc;
@@ -9,6 +10,8 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -38,6 +41,33 @@ final class WatchRanges {
     noIndex = fromNow ? WatchRequest.FROM_NOW : WatchRequest.LOG_START;
     long index = fromNow ? WatchRequest.FROM_NOW : 0;
     parts.forEach(part -> track(new WatchRange(part.from(), part.to(), index)));
+  }
+
+  /** Continues from a position, whose last range ends at {@code end}. */
+  WatchRanges(WatchPosition position, Id end) {
+    noIndex = WatchRequest.LOG_START;
+    NavigableMap<Id, Long> indexes = position.indexes();
+    indexes.forEach(
+        (from, index) ->
+            track(
+                new WatchRange(
+                    from, Objects.requireNonNullElse(indexes.higherKey(from), end), index)));
+  }
+
+  /** The first state has no deletions, so a watch cannot be resumed within it. */
+  WatchPosition position() {
+    NavigableMap<Id, Long> indexes = new TreeMap<>();
+    long previous = 0;
+    for (WatchRange range : ranges.values()) {
+      if (range.index() != previous) {
+        indexes.put(range.from(), range.index());
+      }
+      previous = range.index();
+      if (previous <= 0 || indexes.size() > WatchPosition.MAX_RANGES) {
+        return WatchPosition.START;
+      }
+    }
+    return new WatchPosition(indexes);
   }
 
   /** Adds a range, or notes whether it has caught up. */

@@ -41,7 +41,7 @@ final class SimulatedHandlers implements Handlers {
 
   private final CompletableFuture<Void> quiet = new CompletableFuture<>();
   private boolean stopping;
-  private boolean interrupted;
+  private volatile boolean interrupted;
 
   SimulatedHandlers(HandlerOwner node, NodeConfig config, Lockstep lockstep, boolean logsFailures) {
     this.logsFailures = logsFailures;
@@ -163,6 +163,11 @@ final class SimulatedHandlers implements Handlers {
     List.copyOf(busy).forEach(Thread::interrupt);
     var unused = quiet.thenRun(() -> completeIfUp(over));
     node.after(AFTER_INTERRUPT, () -> completeIfUp(over));
+  }
+
+  @Override
+  public boolean isInterrupted() {
+    return interrupted;
   }
 
   private void completeIfUp(CompletableFuture<Void> over) {

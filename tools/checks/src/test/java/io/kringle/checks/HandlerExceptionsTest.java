@@ -23,9 +23,7 @@ final class HandlerExceptionsTest {
           "the setup of a node has no caller",
           "LiveSubscription",
           "a subscriber that throws passes an anycast on to the next",
-          "GroupMember",
-          "a message has no caller",
-          "LiveConsumer",
+          "Rejection",
           "a message has no caller",
           "LiveWorker",
           "a task has no caller");

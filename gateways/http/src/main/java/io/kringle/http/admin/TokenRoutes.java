@@ -17,10 +17,12 @@ import io.kringle.auth.Tokens;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.http.model.AdminPaths;
+import io.kringle.http.model.RingJson;
 import io.kringle.http.model.TokenJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
+import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
@@ -73,7 +75,18 @@ public final class TokenRoutes implements RouteProvider {
                 "returns the caller's [roles and prefixes](#tokens)")
             .scope(Scope.HANDLER, Role.WRITE, Role.PUBLISH, Role.WORK, Role.MONITOR)
             .returns(TokenJson.Caller.class)
-            .to(TokenRoutes::whoami));
+            .to(TokenRoutes::whoami),
+        get(
+                "listGateways",
+                "/v1/gateways",
+                Role.READ,
+                "lists the [URLs](#behind-a-proxy) of the members")
+            .scope(Scope.HANDLER, Role.WRITE, Role.PUBLISH, Role.WORK, Role.MONITOR)
+            .returns(RingJson.Gateways.class)
+            .to(
+                request ->
+                    Responses.ok(
+                        request.context().links().urls().thenApply(RingJson.Gateways::new))));
   }
 
   private static CompletionStage<Response> whoami(Request request) {

@@ -70,4 +70,7 @@ public final class RingJson {
       Optional<List<String>> risks,
       Optional<List<String>> actions,
       Optional<List<String>> warnings) {}
+
+  /** The response of {@code GET /v1/gateways}. */
+  public record Gateways(List<String> urls) {}
 }

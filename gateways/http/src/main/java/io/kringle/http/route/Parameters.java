@@ -25,7 +25,7 @@ public final class Parameters {
 
   private Parameters() {}
 
-  static Parameters parse(String uri) {
+  public static Parameters parse(String uri) {
     Parameters parameters = new Parameters();
     int start = uri.indexOf('?');
     if (start < 0) {

@@ -47,6 +47,11 @@ public final class ProblemException extends RuntimeException {
     return new ProblemException(400, detail);
   }
 
+  /** Creates a problem that a program can recognize by the type {@code urn:kringle:NAME}. */
+  public static ProblemException named(int status, String name, String detail) {
+    return new ProblemException(status, "urn:kringle:" + name, detail);
+  }
+
   /** Rejects a request with 403 if there is a reason to deny it. */
   public static void forbidIf(Optional<String> denial) {
     if (denial.isPresent()) {

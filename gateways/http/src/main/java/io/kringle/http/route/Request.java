@@ -4,7 +4,9 @@ import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.Headers;
 import io.kringle.Kringle;
+import io.kringle.RingClient;
 import io.kringle.common.HeapShares;
+import io.kringle.common.Ranges;
 import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
@@ -44,6 +46,9 @@ public record Request(
   /** The maximum size of a batch request, and of the values in its response. */
   public static final int MAX_BATCH_BYTES = 16 << 20;
 
+  /** With its prefix, the name of a program fits that of a client. */
+  private static final int MAX_PROGRAM_NAME = 59;
+
   /** Decodes an unauthenticated request; rejects a malformed path or query with 400. */
   public static Request of(
       RouteContext context, HttpRequest http, RequestBody body, Executor thread, InetAddress from) {
@@ -82,6 +87,23 @@ public record Request(
   /** Returns the first value of a header. */
   public Optional<String> header(String name) {
     return Optional.ofNullable(http.headers().get(name));
+  }
+
+  /**
+   * Describes the caller by the header {@code Kringle-Program: NAME/VERSION}, or else by its
+   * address. Like a client's own description, it is not authenticated, and a malformed part is
+   * dropped.
+   */
+  public RingClient program() {
+    String address = from.getHostAddress();
+    String[] parts = header("Kringle-Program").orElse(address).split("/", 2);
+    return new RingClient(
+        address,
+        "http:" + Ranges.cut(parts[0], MAX_PROGRAM_NAME).replaceAll("[^\\w.=:-]", "_"),
+        parts.length > 1 ? parts[1] : "",
+        Optional.of(caller)
+            .filter(grant -> !grant.equals(Grant.OPEN))
+            .map(grant -> new RingClient.Credential(grant.id(), grant.name())));
   }
 
   /** Returns the parameter {@code timeout}; the default is the anycast timeout of the gateway. */

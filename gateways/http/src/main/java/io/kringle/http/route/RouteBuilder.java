@@ -1,6 +1,7 @@
 package io.kringle.http.route;
 
 import io.kringle.common.access.Role;
+import io.kringle.http.model.EndedJson;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.server.Response;
 import io.netty.handler.codec.http.HttpMethod;
@@ -114,6 +115,7 @@ public final class RouteBuilder {
   public RouteBuilder events(String gauge, Map<String, Body> types) {
     streamGauge = Optional.of(gauge);
     events = new TreeMap<>(types);
+    events.put(EndedJson.TYPE, Body.json(EndedJson.class));
     return returns(Body.EVENTS, 200);
   }
 

@@ -1,6 +1,7 @@
 package io.kringle.http.route;
 
 import io.kringle.spi.FrontendContext;
+import io.kringle.spi.GatewayLinks;
 import io.kringle.spi.HttpSettings;
 import java.time.Duration;
 
@@ -15,4 +16,10 @@ public record RouteContext(
     HttpSettings settings,
     Duration maxTimeout,
     BodyReader bodies,
-    StreamSlots slots) {}
+    StreamSlots slots) {
+
+  /** Returns the links to the gateways of the other members. */
+  public GatewayLinks links() {
+    return frontend.shared(GatewayLinks.class, () -> frontend.node().feature(GatewayLinks.class));
+  }
+}

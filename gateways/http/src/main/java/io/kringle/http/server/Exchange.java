@@ -66,6 +66,7 @@ final class Exchange {
   private boolean isAborted;
   private boolean isInputClosed;
   private boolean isInterrupted;
+  private boolean isProbed;
   private long lastProgress;
   private long progress;
 
@@ -179,6 +180,10 @@ final class Exchange {
             HttpVersion.HTTP_1_1,
             HttpResponseStatus.valueOf(response.status()),
             response.headers()));
+    isProbed = source.holdsWork();
+    if (isProbed) {
+      DeadPeers.probe(channel);
+    }
     StreamWriter writer = new StreamWriter(channel, source, memory, this::sentStream);
     stream = Optional.of(writer);
     writer.begin();
@@ -263,9 +268,10 @@ final class Exchange {
       channel.close();
     } else if (permit == PermitWatch.Status.INVALID
         // Only a stream reveals more as it goes on. An upload should survive a change of leader.
-        || (permit == PermitWatch.Status.UNKNOWN && stream.isPresent())) {
-      interrupt(handler);
+        || (permit == PermitWatch.Status.UNVERIFIABLE && stream.isPresent())) {
+      interrupt(handler, permit == PermitWatch.Status.INVALID);
     } else if (isSending) {
+      stream.ifPresent(writer -> writer.setPaused(permit == PermitWatch.Status.UNKNOWN));
       watchProgress(now);
     } else if (response.isEmpty() && body.isLate(now, limits.body())) {
       String part = body.isStreamed() ? "more of the body" : "the body";
@@ -282,10 +288,10 @@ final class Exchange {
   }
 
   /** Ends an exchange that has lost its permit, and frees whatever it holds. */
-  private void interrupt(RequestHandler handler) {
+  private void interrupt(RequestHandler handler, boolean isRevoked) {
     isInterrupted = true;
     if (isSending) {
-      stream.ifPresent(StreamWriter::end);
+      stream.ifPresent(writer -> writer.end(isRevoked));
       return;
     }
     isLast = true;
@@ -300,7 +306,7 @@ final class Exchange {
   private void watchProgress(long now) {
     stream.ifPresent(StreamWriter::account);
     long waiting = waitingBytes();
-    if (memory.isStalled(now, written() - waiting)) {
+    if (memory.isStalled(now, written() - waiting) || (isProbed && DeadPeers.isGone(channel))) {
       channel.close();
     } else if (waiting == 0 || written() - waiting != progress) {
       progress = written() - waiting;

@@ -12,16 +12,25 @@ final class PermitWatch {
   /** With the timeout of a token's lookup and the TTL of its cache, this totals less than 10 s. */
   static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  /** What a check has found. */
+  /**
+   * Outlasts the election of a new leader for the token, so that no stream ends because of that.
+   */
+  private static final Duration MAX_DOUBT = Duration.ofSeconds(30);
+
+  /** What the latest check has found. */
   enum Status {
     VALID,
     INVALID,
-    UNKNOWN
+    UNKNOWN,
+    /** Unknown for {@link #MAX_DOUBT}. */
+    UNVERIFIABLE
   }
 
   private Optional<Permit> permit = Optional.empty();
   private Optional<CompletableFuture<Status>> check = Optional.empty();
+  private Status status = Status.VALID;
   private long checkedAt;
+  private long validAt;
   private boolean isClosed;
 
   void begin(Permit granted, long now) {
@@ -29,6 +38,7 @@ final class PermitWatch {
       granted.release();
     } else {
       permit = Optional.of(granted);
+      validAt = now;
       checkedAt = now;
     }
   }
@@ -38,7 +48,7 @@ final class PermitWatch {
     return permit.map(Permit::tokenId).orElse("");
   }
 
-  /** Starts a check if one is due. Returns the result of each check once, and otherwise valid. */
+  /** Starts a check if one is due. Returns the result of the latest check that has ended. */
   Status poll(long now) {
     if (permit.isPresent() && check.isEmpty() && now - checkedAt >= INTERVAL.toNanos()) {
       checkedAt = now;
@@ -47,8 +57,12 @@ final class PermitWatch {
     Optional<Status> result = check.filter(CompletableFuture::isDone).map(CompletableFuture::join);
     if (result.isPresent()) {
       check = Optional.empty();
+      status = result.get();
+      validAt = status == Status.VALID ? now : validAt;
     }
-    return result.orElse(Status.VALID);
+    return status == Status.UNKNOWN && now - validAt >= MAX_DOUBT.toNanos()
+        ? Status.UNVERIFIABLE
+        : status;
   }
 
   private static CompletableFuture<Status> check(Permit permit) {

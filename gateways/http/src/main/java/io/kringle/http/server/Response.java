@@ -66,7 +66,8 @@ public final class Response {
     return headers;
   }
 
-  byte[] body() {
+  /** Returns the body, which is empty for a stream. The array is not copied. */
+  public byte[] body() {
     return body;
   }
 

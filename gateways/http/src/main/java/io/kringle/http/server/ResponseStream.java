@@ -46,6 +46,23 @@ public interface ResponseStream {
     return List.of();
   }
 
+  /**
+   * Returns the bytes that end the stream when it has lost its permit; empty if none can follow the
+   * parts so far.
+   *
+   * @param isRevoked false if the permit could only not be verified
+   */
+  default Optional<byte[]> lastPart(boolean isRevoked) {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns whether the client holds work through this stream, and its loss must be noticed soon.
+   */
+  default boolean holdsWork() {
+    return false;
+  }
+
   /** Returns whether nothing will follow. */
   boolean isOver();
 

@@ -1,6 +1,7 @@
 package io.kringle.http.server;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -30,6 +31,7 @@ final class StreamWriter {
   private long written;
   // Whether the stream had nothing more to send when it was last asked.
   private boolean isCaughtUp;
+  private boolean isPaused;
   private boolean isOver;
   private boolean isClosed;
   private Future<?> beat;
@@ -64,7 +66,7 @@ final class StreamWriter {
   private void write() {
     isWoken.set(false);
     isCaughtUp = false;
-    while (!isCaughtUp && !isOver && channel.isWritable()) {
+    while (!isCaughtUp && !isOver && !isPaused && channel.isWritable()) {
       isCaughtUp = !writeChunk();
     }
     if (!isOver && stream.isOver()) {
@@ -88,9 +90,20 @@ final class StreamWriter {
         .addListener((Future<Void> write) -> sentAll.run());
   }
 
-  /** Ends the body early, and releases the stream without waiting for the client. */
-  void end() {
+  /** Holds the stream back, or lets it go on. */
+  void setPaused(boolean pauses) {
+    if (isPaused && !pauses) {
+      wake();
+    }
+    isPaused = pauses;
+  }
+
+  /** Ends the body because it has lost its permit, and releases the stream at once. */
+  void end(boolean isRevoked) {
     if (!isOver) {
+      stream
+          .lastPart(isRevoked)
+          .ifPresent(text -> channel.write(new DefaultHttpContent(Unpooled.wrappedBuffer(text))));
       writeEnd();
     }
     close();

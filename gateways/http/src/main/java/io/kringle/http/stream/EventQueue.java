@@ -1,5 +1,6 @@
 package io.kringle.http.stream;
 
+import io.kringle.http.model.EndedJson;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public final class EventQueue {
     return Optional.ofNullable(waiting.poll());
   }
 
-  /** Closes the queue. The queued events are still delivered. */
+  /** Closes the queue, whose last event says why. The queued events are still delivered. */
   public void end() {
     Runnable notified;
     synchronized (this) {
@@ -55,6 +56,11 @@ public final class EventQueue {
       notified = ready;
     }
     notified.run();
+  }
+
+  /** Closes the queue after the event {@code ended}, unless it is closed already. */
+  public void end(EndedJson reason) {
+    endWith(QueuedEvent.of(QueuedEvent.json(EndedJson.TYPE, reason)));
   }
 
   /** Closes the queue after a last event, which is added even if the queue is full. */

@@ -1,5 +1,7 @@
 package io.kringle.http.stream;
 
+import io.kringle.Registration;
+import io.kringle.http.model.EndedJson;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;
 import io.kringle.http.server.ResponseStream;
@@ -20,11 +22,14 @@ public final class EventStream implements ResponseStream {
 
   private final EventQueue events;
   private final Duration heartbeat;
+  private final boolean holdsWork;
   private final Runnable release;
   private QueuedEvent current;
   private Iterator<byte[]> chunks;
 
-  private EventStream(byte[] first, EventQueue events, Duration heartbeat, Runnable release) {
+  private EventStream(
+      byte[] first, EventQueue events, Duration heartbeat, boolean holdsWork, Runnable release) {
+    this.holdsWork = holdsWork;
     this.events = events;
     this.heartbeat = heartbeat;
     this.release = release;
@@ -41,7 +46,20 @@ public final class EventStream implements ResponseStream {
    */
   public static Response response(
       Request request, byte[] first, EventQueue events, Runnable release) {
-    EventStream stream = new EventStream(first, events, request.settings().heartbeat(), release);
+    return response(request, first, events, false, release);
+  }
+
+  /** As above; {@code holdsWork} says whether other handlers wait while the client is gone. */
+  public static Response response(
+      Request request, byte[] first, EventQueue events, boolean holdsWork, Runnable release) {
+    Registration listed = request.context().links().addProgram(request.program());
+    Runnable close =
+        () -> {
+          listed.close();
+          release.run();
+        };
+    EventStream stream =
+        new EventStream(first, events, request.settings().heartbeat(), holdsWork, close);
     // By default, nginx holds a response back until its buffer is full.
     return Response.of("text/event-stream", stream)
         .header("Cache-Control", "no-store")
@@ -88,6 +106,19 @@ public final class EventStream implements ResponseStream {
     arrays.add(current.content());
     events.forEach(event -> arrays.add(event.content()));
     return arrays;
+  }
+
+  @Override
+  public Optional<byte[]> lastPart(boolean isRevoked) {
+    EndedJson reason = isRevoked ? EndedJson.TOKEN_INVALID : EndedJson.TOKEN_UNVERIFIED;
+    return chunks.hasNext()
+        ? Optional.empty()
+        : Optional.of(QueuedEvent.json(EndedJson.TYPE, reason));
+  }
+
+  @Override
+  public boolean holdsWork() {
+    return holdsWork;
   }
 
   @Override

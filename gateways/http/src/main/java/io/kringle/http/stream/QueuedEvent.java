@@ -62,6 +62,11 @@ public record QueuedEvent(Iterable<byte[]> text, byte[] content, CompletableFutu
     return encode("id: " + id + "\nevent: " + type, data);
   }
 
+  /** Encodes an event whose id is text; an empty one is left out. */
+  public static byte[] json(String id, String type, Object data) {
+    return id.isEmpty() ? json(type, data) : encode("id: " + id + "\nevent: " + type, data);
+  }
+
   private static byte[] encode(String head, Object data) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     text.writeBytes((head + "\ndata: ").getBytes(StandardCharsets.UTF_8));

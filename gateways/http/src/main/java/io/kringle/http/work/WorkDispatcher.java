@@ -1,6 +1,8 @@
 package io.kringle.http.work;
 
 import io.kringle.UnfinishedException;
+import io.kringle.common.HandlerProgress;
+import io.kringle.http.model.EndedJson;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.stream.EventQueue;
 import io.kringle.http.stream.QueuedEvent;
@@ -25,7 +27,8 @@ import java.util.function.Predicate;
  * to the {@link Worker} with the most free slots, or waits until one has a slot. The node bounds
  * the number of waiting items. They start in order until one times out, and then newest first until
  * none waits, because the oldest have too little time left (adaptive LIFO: Maurer 2015, "Fail at
- * scale"). A worker is notified if an item ends before it has replied. Thread-safe.
+ * scale"). A worker is notified if an item ends before it has replied. One that has {@linkplain
+ * HandlerProgress stalled} gets items only if all have. Thread-safe.
  */
 public final class WorkDispatcher {
   /** The workers that accept new items. Guarded by this, like the fields below. */
@@ -59,7 +62,8 @@ public final class WorkDispatcher {
     }
   }
 
-  private record Item(long number, LongFunction<QueuedEvent> event, Result result) {
+  private record Item(
+      long number, LongFunction<QueuedEvent> event, Duration patience, Result result) {
     void fail(UnfinishedException reason) {
       result.completeExceptionally(reason);
     }
@@ -69,18 +73,24 @@ public final class WorkDispatcher {
    * Submits an item. The result fails with {@link UnfinishedException} if no worker replies.
    *
    * @param event creates the event for the worker from the number of the item
-   * @param startTimeout the maximum wait for a free slot
+   * @param startTimeout the maximum wait for a free slot, and the time in which a reply is expected
    * @param timeout the maximum time from now until the reply
    */
   public Result submit(LongFunction<QueuedEvent> event, Duration startTimeout, Duration timeout) {
-    return submit(event, startTimeout, timeout, () -> true);
+    return submit(event, startTimeout, timeout, startTimeout, () -> true);
   }
 
-  /** Submits an item with an action for its heartbeats, which returns false once it is over. */
+  /**
+   * Submits an item that may take long.
+   *
+   * @param patience the time in which a reply or a heartbeat is expected
+   * @param heartbeat the action for its heartbeats, which returns false once it is over
+   */
   public Result submit(
       LongFunction<QueuedEvent> event,
       Duration startTimeout,
       Duration timeout,
+      Duration patience,
       BooleanSupplier heartbeat) {
     Result result = new Result(heartbeat);
     var unused = result.whenComplete((reply, failure) -> releaseUnlessDispatched(result));
@@ -91,7 +101,7 @@ public final class WorkDispatcher {
         return result;
       }
       last++;
-      item = new Item(last, event, result);
+      item = new Item(last, event, patience, result);
       waiting.add(item);
     }
     dispatch();
@@ -186,9 +196,10 @@ public final class WorkDispatcher {
   private synchronized Optional<Runnable> next() {
     waiting.removeIf(item -> item.result().isDone());
     isOverloaded &= !waiting.isEmpty();
+    boolean areAllAvoided = workers.stream().allMatch(Worker::isAvoided);
     Optional<Worker> free =
         workers.stream()
-            .filter(worker -> worker.freeSlots() > 0)
+            .filter(worker -> worker.freeSlots() > 0 && (areAllAvoided || !worker.isAvoided()))
             .reduce((one, other) -> other.freeSlots() > one.freeSlots() ? other : one);
     if (waiting.isEmpty() || free.isEmpty()) {
       return Optional.empty();
@@ -196,6 +207,7 @@ public final class WorkDispatcher {
     Item item = isOverloaded ? waiting.removeLast() : waiting.removeFirst();
     Worker to = free.get();
     item.result().isDispatched = true;
+    to.progress.begun(System.nanoTime(), item.patience());
     to.unanswered.put(item.number(), item.result());
     return Optional.of(() -> to.deliver(item));
   }
@@ -205,6 +217,9 @@ public final class WorkDispatcher {
     private final EventQueue events;
     private final int concurrency;
     private final boolean confirms;
+    private final HandlerProgress progress = new HandlerProgress();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile EndedJson ending = EndedJson.CLOSED;
 
     /** Guarded by the dispatcher. */
     private final Map<Long, Result> unanswered = new LinkedHashMap<>();
@@ -223,7 +238,17 @@ public final class WorkDispatcher {
       QueuedEvent event = item.event().apply(item.number());
       events.offer(event);
       // Registered only now, so that the event "over" follows the item in the queue.
-      var unused = item.result().whenComplete((result, failure) -> over(item.number(), event));
+      long begun = System.nanoTime();
+      var unused =
+          item.result()
+              .whenComplete(
+                  (result, failure) -> {
+                    if (item.result().isCancelled()) {
+                      progress.cancelled(
+                          item.patience().minusNanos(System.nanoTime() - begun), item.patience());
+                    }
+                    over(item.number(), event);
+                  });
     }
 
     /**
@@ -253,11 +278,21 @@ public final class WorkDispatcher {
           return;
         }
       }
-      events.end();
+      events.end(ending);
+    }
+
+    /** Sets why the stream ends, once the worker is retired. */
+    void endWith(EndedJson reason) {
+      ending = reason;
+    }
+
+    boolean isAvoided() {
+      return progress.isAvoided(System.nanoTime());
     }
 
     /** Passes on a heartbeat; false if the item is unknown or has ended. */
     boolean heartbeat(long number) {
+      progress.finished();
       return inFlight(number)
           .filter(result -> !result.isDone() && result.heartbeat.getAsBoolean())
           .isPresent();
@@ -265,11 +300,13 @@ public final class WorkDispatcher {
 
     /** Records a reply; false if the item is unknown or has ended. */
     boolean complete(long number, byte[] reply) {
+      progress.finished();
       return settle(number, item -> item.complete(reply));
     }
 
     /** Records a failure; false if the item is unknown or has ended. */
     boolean fail(long number, RuntimeException reason) {
+      progress.finished();
       return settle(number, item -> item.completeExceptionally(reason));
     }
 
@@ -298,6 +335,12 @@ public final class WorkDispatcher {
               "the event stream that delivers calls or tasks to the HTTP worker was closed");
       all.values().forEach(each -> each.completeExceptionally(lost));
       all.values().forEach(each -> each.released.complete(null));
+      ended.complete(null);
+    }
+
+    /** Completes when the stream has closed. */
+    public CompletionStage<Void> ended() {
+      return ended;
     }
   }
 }

@@ -5,38 +5,32 @@ import static io.kringle.http.model.Parameter.duration;
 import static io.kringle.http.model.Parameter.flag;
 import static io.kringle.http.model.Parameter.integer;
 import static io.kringle.http.model.Parameter.text;
-import static io.kringle.http.route.ProblemException.badRequest;
-import static io.kringle.http.route.ProblemException.validated;
-import static io.kringle.http.route.Responses.noContentOr404;
 import static io.kringle.http.route.RouteBuilder.delete;
 import static io.kringle.http.route.RouteBuilder.post;
+import static io.kringle.http.route.RouteBuilder.put;
 
-import io.kringle.NonRetryableException;
-import io.kringle.RetryAfterException;
+import io.kringle.KringleQueue;
 import io.kringle.ServiceException;
-import io.kringle.TaskOptions;
-import io.kringle.UnfinishedException;
-import io.kringle.common.access.Grant;
-import io.kringle.http.model.Utf8;
+import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Body;
-import io.kringle.http.route.Parameters;
-import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
 import io.kringle.http.server.Response;
-import io.kringle.spi.ClientFailureException;
-import java.time.Duration;
+import io.kringle.http.work.StreamRequest.Action;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
-/** The HTTP endpoints by which a remote worker posts results and closes its event stream. */
+/** The HTTP endpoints by which a worker or consumer reports about its event stream, on any node. */
 public final class WorkRoutes implements RouteProvider {
+  static final String PATH = "/v1/work";
+
+  private static final String STREAM = PATH + "/{stream}";
+
+  private static final int MIN_BODY_LIMIT =
+      Math.max(ServiceException.MAX_BODY_BYTES, KringleQueue.MAX_RESULT_BYTES);
+
   @Override
   public String tag() {
     return "work";
@@ -47,125 +41,64 @@ public final class WorkRoutes implements RouteProvider {
     return List.of(
         post(
                 "reportResult",
-                "/v1/work/{stream}/{number}",
+                STREAM + "/{number}",
                 WORK,
-                "reports the result of a call or task")
+                "[reports](#results) the result of a call, task or message")
             .scope(Scope.HANDLER)
             .parameters(
                 flag("failed"),
                 flag("no-retry"),
                 duration("retry-after"),
                 text("error"),
-                flag("returned"))
+                flag("returned"),
+                flag("upto"))
             .statuses(204, 404, 413, 415)
             .variables(integer("number"))
             .accepts(Body.BYTES)
-            .to(WorkRoutes::reply),
+            .to((request, stream, item) -> report(request, Action.REPORT, stream, item)),
+        post("reportResults", STREAM, WORK, "[reports](#results) many results")
+            .scope(Scope.HANDLER)
+            .statuses(200, 404, 413, 415)
+            .accepts(WorkJson.ItemResults.class)
+            .returns(WorkJson.Reported.class)
+            .to((request, stream) -> report(request, Action.REPORT_ALL, stream, "")),
         post(
                 "sendHeartbeat",
-                "/v1/work/{stream}/{number}/heartbeat",
+                STREAM + "/{number}/heartbeat",
                 WORK,
                 "[restarts the timeout](#working-on-tasks) of a task")
             .scope(Scope.HANDLER)
             .statuses(204, 404)
             .variables(integer("number"))
-            .to(WorkRoutes::heartbeat),
-        delete(
-                "closeWorker",
-                "/v1/work/{stream}",
-                WORK,
-                "[closes](#serving) a worker's event stream gracefully")
+            .to(
+                (request, stream, item) ->
+                    send(request, Action.HEARTBEAT, stream, item, new byte[0])),
+        put("keepWorker", STREAM, WORK, "tells the node that a worker is [alive](#heartbeats)")
             .scope(Scope.HANDLER)
             .statuses(204, 404)
-            .to(WorkRoutes::retire));
+            .to((request, stream) -> send(request, Action.HEARTBEAT, stream, "", new byte[0])),
+        delete(
+                "closeWorker",
+                STREAM,
+                WORK,
+                "[closes](#stopping) a worker's event stream gracefully")
+            .scope(Scope.HANDLER)
+            .statuses(204, 404)
+            .to((request, stream) -> send(request, Action.CLOSE, stream, "", new byte[0])));
   }
 
-  private static CompletionStage<Response> reply(Request request, String stream, String item) {
-    long number = Parameters.number("the item number", item, 1);
-
-    boolean isReturned = request.query().flag("returned");
-    WorkStreams.Session session = WorkStreams.find(request, stream);
-    Optional<Function<byte[], RuntimeException>> failure = failure(request.query(), session);
-    WorkDispatcher.Worker worker = session.worker();
-    Predicate<byte[]> report =
-        body -> {
-          if (failure.isPresent()) {
-            return worker.fail(number, failure.get().apply(body));
-          } else if (isReturned) {
-            // The worker gets no more items, or it would receive this one again forever.
-            session.retire().run();
-            String reason = "the worker connected over HTTP declined the call or task";
-            return worker.fail(number, UnfinishedException.notStarted(reason));
-          }
-          return complete(session, number, request.caller(), body);
-        };
-    boolean isError = request.query().text("error").isPresent();
-    int maxBytes = isError ? ServiceException.MAX_BODY_BYTES : session.maxResultBytes();
-    return noContentOr404(
-        request.read(maxBytes, body -> CompletableFuture.completedFuture(report.test(body))),
-        "no caller is waiting any more for the result of the call or task with number " + number);
+  /** Only the stream knows the limit of its results. */
+  private static CompletionStage<Response> report(
+      Request request, Action action, String stream, String item) {
+    int maxBytes = Math.max(request.context().settings().maxValueBytes(), MIN_BODY_LIMIT);
+    return request.read(maxBytes, body -> send(request, action, stream, item, body));
   }
 
-  /** A rejected result also fails its item, whose caller would otherwise wait in vain. */
-  private static boolean complete(
-      WorkStreams.Session session, long number, Grant sender, byte[] result) {
-    try {
-      session.checkResult().accept(sender, result);
-    } catch (ProblemException rejected) {
-      String reason = "its result was rejected: " + rejected.getMessage();
-      session.worker().fail(number, new ClientFailureException(reason));
-      throw rejected;
-    }
-    return session.worker().complete(number, result);
-  }
-
-  /** Returns how the body becomes an exception; empty if the request reports no failure. */
-  private static Optional<Function<byte[], RuntimeException>> failure(
-      Parameters query, WorkStreams.Session session) {
-    boolean isFailed = query.flag("failed");
-    boolean isFinal = query.flag("no-retry");
-    Optional<Duration> delay =
-        query.duration("retry-after", Duration.ZERO, TaskOptions.MAX_DURATION);
-    Optional<String> code = query.text("error");
-    if ((isFinal || delay.isPresent()) && !(isFailed && session.isQueue())) {
-      throw badRequest(
-          "the parameters 'no-retry' and 'retry-after' apply to tasks only, and require the"
-              + " parameter 'failed'");
-    }
-    if (isFinal && delay.isPresent()) {
-      throw badRequest("specify no-retry or retry-after, but not both");
-    }
-    if (code.isPresent() && (session.isQueue() || isFailed || query.flag("returned"))) {
-      throw badRequest(
-          "the parameter 'error' applies to calls and commands only, and cannot be combined with"
-              + " 'failed' or 'returned'");
-    }
-    if (code.isPresent()) {
-      return Optional.of(body -> validated(() -> new ServiceException(code.get(), body)));
-    } else if (isFinal) {
-      return Optional.of(body -> new NonRetryableException(reason(body)));
-    } else if (delay.isPresent()) {
-      return Optional.of(body -> new RetryAfterException(reason(body), delay.get()));
-    }
-    return isFailed
-        ? Optional.of(body -> new ClientFailureException(reason(body)))
-        : Optional.empty();
-  }
-
-  private static String reason(byte[] body) {
-    return Utf8.decode(body).orElse("the worker connected over HTTP reported a failure");
-  }
-
-  private static CompletionStage<Response> heartbeat(Request request, String stream, String item) {
-    long number = Parameters.number("the item number", item, 1);
-    boolean isCurrent = WorkStreams.find(request, stream).worker().heartbeat(number);
-    return noContentOr404(
-        CompletableFuture.completedFuture(isCurrent),
-        "task " + number + " is no longer assigned to this worker: stop working on it");
-  }
-
-  private static CompletionStage<Response> retire(Request request, String stream) {
-    WorkStreams.find(request, stream).retire().run();
-    return CompletableFuture.completedFuture(Response.of(204));
+  private static CompletionStage<Response> send(
+      Request request, Action action, String stream, String item, byte[] body) {
+    return StreamRegistry.of(request.context())
+        .send(
+            new StreamRequest(
+                action, stream, request.caller().id(), item, request.http().uri(), body));
   }
 }

@@ -3,8 +3,8 @@ package io.kringle.http.work;
 import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.ResourceRequest;
-import io.kringle.common.access.Grant;
-import io.kringle.common.access.Role;
+import io.kringle.http.model.EndedJson;
+import io.kringle.http.model.Parameter;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;
@@ -13,21 +13,21 @@ import io.kringle.http.route.Request;
 import io.kringle.http.route.StreamSlots;
 import io.kringle.http.server.Response;
 import io.kringle.http.stream.EventQueue;
-import io.kringle.http.stream.EventStream;
 import io.kringle.http.stream.QueuedEvent;
+import io.kringle.spi.ClientFailureException;
+import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Tracks the event streams of workers that are connected over HTTP. A worker receives service calls
+ * Opens the event streams of workers that are connected over HTTP. A worker receives service calls
  * or tasks as server-sent events, and posts each result in a separate request. It is registered for
  * as long as its stream is open.
  */
@@ -35,9 +35,6 @@ public final class WorkStreams {
   public static final String GAUGE = "kringle.http.work.streams";
 
   private static final Pattern NEED = Pattern.compile("\\s*([^=\\s]{1,64})\\s*=\\s*(.+)");
-
-  /** By stream id, which is random so that one client cannot reply for another. */
-  private final Map<String, Session> open = new ConcurrentHashMap<>();
 
   private WorkStreams() {}
 
@@ -55,26 +52,74 @@ public final class WorkStreams {
   /**
    * A registered worker.
    *
-   * @param name the service or queue, which the token of each reply must cover
-   * @param retire stops dispatching to the worker; idempotent
-   * @param checkResult throws {@link ProblemException} for a result that is malformed, or that its
-   *     sender may not report
+   * @param name the service, type of entity or queue
+   * @param unregister stops dispatching to the worker; idempotent
+   * @param checkResult throws {@link ProblemException} for a result that is malformed, or that the
+   *     worker's token does not permit
    */
   public record Session(
       String name,
       boolean isQueue,
       WorkDispatcher.Worker worker,
       int maxResultBytes,
-      Runnable retire,
-      BiConsumer<Grant, byte[]> checkResult) {
+      Runnable unregister,
+      Consumer<byte[]> checkResult)
+      implements Assignee {
     /** Creates a session that accepts any result. */
     public Session(
         String name,
         boolean isQueue,
         WorkDispatcher.Worker worker,
         int maxResultBytes,
-        Runnable retire) {
-      this(name, isQueue, worker, maxResultBytes, retire, (sender, result) -> {});
+        Runnable unregister) {
+      this(name, isQueue, worker, maxResultBytes, unregister, result -> {});
+    }
+
+    @Override
+    public void check(ItemReport report) {
+      ItemReport.refuseIf(report.isFinal() && !isQueue, "no-retry", "messages and tasks");
+      ItemReport.refuseIf(report.retryAfter().isPresent() && !isQueue, "retry-after", "tasks");
+      ItemReport.refuseIf(report.error().isPresent() && isQueue, "error", "calls and commands");
+      ItemReport.refuseIf(report.isCumulative(), "upto", "messages");
+    }
+
+    /** A rejected result also fails its item, whose caller would otherwise wait in vain. */
+    @Override
+    public boolean apply(ItemReport report) {
+      Optional<RuntimeException> failure = report.failure();
+      if (failure.isPresent()) {
+        return worker.fail(report.number(), failure.get());
+      }
+      try {
+        checkResult.accept(report.body());
+      } catch (ProblemException rejected) {
+        String reason = "its result was rejected: " + rejected.getMessage();
+        worker.fail(report.number(), new ClientFailureException(reason));
+        throw rejected;
+      }
+      return worker.complete(report.number(), report.body());
+    }
+
+    @Override
+    public boolean heartbeat(long number) {
+      return worker.heartbeat(number);
+    }
+
+    @Override
+    public void retire(EndedJson reason) {
+      worker.endWith(reason);
+      unregister.run();
+    }
+
+    @Override
+    public void disconnect() {
+      unregister.run();
+      worker.disconnect();
+    }
+
+    @Override
+    public boolean isStalled() {
+      return worker.isAvoided();
     }
   }
 
@@ -83,13 +128,21 @@ public final class WorkStreams {
     Session register(Function<WorkDispatcher, WorkDispatcher.Worker> join, int concurrency);
   }
 
-  private static WorkStreams of(Request request) {
-    return request.context().frontend().shared(WorkStreams.class, WorkStreams::new);
+  /** Returns the parameters of a worker's stream. */
+  public static List<Parameter> parameters(Parameter... ofKind) {
+    return Stream.concat(
+            Stream.of(
+                Parameter.integer("concurrency"),
+                Parameter.flag("confirm"),
+                StreamRegistry.HEARTBEATS),
+            Stream.of(ofKind))
+        .toList();
   }
 
-  /** Opens a stream with the parameters {@code concurrency} and {@code confirm}. */
+  /** Opens a stream with its {@link #parameters}. */
   public static CompletionStage<Response> open(Request request, Registrar registrar) {
     boolean confirms = request.query().flag("confirm");
+    StreamRegistry.check(request);
     int concurrency =
         request.query().count("concurrency", request.settings().eventBuffer()).orElse(1);
     StreamSlots.Slot slot = request.context().slots().take(request.caller(), GAUGE);
@@ -106,31 +159,9 @@ public final class WorkStreams {
       slot.release();
       throw refused;
     }
-    String id = UUID.randomUUID().toString();
-    WorkStreams streams = of(request);
-    streams.open.put(id, session);
-    slot.onShutdown(
-        () -> {
-          session.retire().run();
-          events.end();
-        });
-    byte[] first = QueuedEvent.json("serving", new WorkJson.Serving("/v1/work/" + id));
-    Runnable release =
-        () -> {
-          slot.release();
-          streams.open.remove(id);
-          session.retire().run();
-          session.worker().disconnect();
-        };
-    return CompletableFuture.completedFuture(EventStream.response(request, first, events, release));
-  }
-
-  static Session find(Request request, String id) {
-    Session session = of(request).open.get(id);
-    if (session == null || request.caller().nameDenial(Role.WORK, session.name()).isPresent()) {
-      throw new ProblemException(404, "no such stream is open: " + id);
-    }
-    return session;
+    OpenStream stream = StreamRegistry.of(request.context()).add(request, session.name(), session);
+    byte[] first = QueuedEvent.json("serving", new WorkJson.Serving(stream.path()));
+    return CompletableFuture.completedFuture(stream.respond(first, events, slot));
   }
 
   /** Parses the parameter {@code needs}: the resources that each call or task takes. */

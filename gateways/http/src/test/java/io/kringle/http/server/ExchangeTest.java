@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ final class ExchangeTest {
     final Queue<String> parts = new ArrayDeque<>(List.of("abc"));
     boolean isEnded = true;
     int closings;
+    Runnable ready = () -> {};
 
     @Override
     public Optional<Heartbeat> heartbeat() {
@@ -49,7 +51,9 @@ final class ExchangeTest {
     }
 
     @Override
-    public void begin(Runnable ready) {}
+    public void begin(Runnable onReady) {
+      ready = onReady;
+    }
 
     @Override
     public Optional<Part> next() {
@@ -164,8 +168,8 @@ final class ExchangeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"valid, 0", "revoked, 1", "unknown, 1"})
-  void aStreamGoesOnOnlyWhileItsTokenIsKnownToBeValid(String token, int closings) {
+  @CsvSource({"valid, 0", "revoked, 1", "unknown, 0"})
+  void aStreamEndsOnceItsTokenIsKnownToBeRevoked(String token, int closings) {
     source.isEnded = false;
     Exchange exchange = begin(HttpVersion.HTTP_1_1);
     response.complete(Response.of("text/plain", source));
@@ -178,6 +182,35 @@ final class ExchangeTest {
 
     assertThat(source.closings).isEqualTo(closings);
     assertThat(listener.calls()).hasSize(closings);
+  }
+
+  @Test
+  void aStreamPausesWhileItsTokenCannotBeCheckedAndEndsAfterHalfAMinute() {
+    source.isEnded = false;
+    source.parts.clear();
+    Exchange exchange = begin(HttpVersion.HTTP_1_1);
+    response.complete(Response.of("text/plain", source));
+    // Real time: each check is due however late this runs, and only their distances count.
+    long start = System.nanoTime();
+    LongConsumer tick = s -> exchange.tick(start + TimeUnit.SECONDS.toNanos(s), handler.instance());
+
+    permit.returns("isValid", CompletableFuture.failedFuture(new IOException()));
+    tick.accept(2);
+    source.parts.add("secret");
+    source.ready.run();
+    channel.runPendingTasks();
+    assertThat(source.parts).containsExactly("secret");
+
+    permit.returns("isValid", CompletableFuture.completedFuture(true));
+    tick.accept(4);
+    channel.runPendingTasks();
+    assertThat(source.parts).isEmpty();
+
+    permit.returns("isValid", CompletableFuture.failedFuture(new IOException()));
+    tick.accept(32);
+    assertThat(source.closings).isZero();
+    tick.accept(34);
+    assertThat(source.closings).isOne();
   }
 
   @Test

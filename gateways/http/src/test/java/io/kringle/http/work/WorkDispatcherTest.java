@@ -81,6 +81,7 @@ final class WorkDispatcherTest {
     assertThat(events.isOver()).isFalse();
     assertThat(client.complete(1, new byte[0])).isTrue();
     assertThat(begun).isCompleted();
+    assertThat(read()).singleElement().asString().contains("event: ended");
     assertThat(events.isOver()).isTrue();
   }
 

@@ -56,6 +56,7 @@ final class WorkRoutesTest {
         number -> QueuedEvent.of(("<" + number + ">").getBytes(UTF_8)),
         HOUR,
         HOUR,
+        HOUR,
         () -> heartbeats.incrementAndGet() > 0);
   }
 
@@ -86,6 +87,35 @@ final class WorkRoutesTest {
 
     assertThat(results.get(1).getNow(null)).asString(UTF_8).isEqualTo("done");
     assertThat(stream.drain()).isEqualTo("<3>");
+  }
+
+  @Test
+  void aBatchReportsEachResultAndNamesThoseThatNothingAwaits() {
+    open(true, "?concurrency=2");
+    List<WorkDispatcher.Result> results = List.of(submit(), submit());
+
+    Reply reply =
+        post(
+            "",
+            "{'results': [{'id': 1, 'value': 'done'}, {'id': 2, 'failed': true, 'noRetry': true},"
+                + " {'id': 3}]}");
+
+    assertThat(reply.text())
+        .contains("\"id\":3,\"status\":404")
+        .doesNotContain("\"id\":1", "\"id\":2");
+    assertThat(results.get(0).getNow(null)).asString(UTF_8).isEqualTo("done");
+    assertThat(failureOf(results.get(1))).isInstanceOf(NonRetryableException.class);
+  }
+
+  @Test
+  void aBatchWithAMalformedResultSettlesNothing() {
+    open(true, "");
+    WorkDispatcher.Result result = submit();
+
+    post("", "{'results': [{'id': 1}, {'id': 2, 'error': 'e'}]}")
+        .assertProblem(400, "commands only");
+
+    assertThat(result).isNotDone();
   }
 
   @Test
@@ -125,6 +155,7 @@ final class WorkRoutesTest {
   @ParameterizedTest
   @CsvSource({
     "true, no-retry, require the",
+    "true, upto, messages only",
     "true, retry-after=1s, require the",
     "false, failed&no-retry, tasks only",
     "true, failed&no-retry&retry-after=1s, not both",
@@ -169,6 +200,7 @@ final class WorkRoutesTest {
     assertThat(stream.stream().isOver()).isFalse();
     assertThat(post("/1", "").status()).isEqualTo(204);
     assertThat(result).isCompleted();
+    assertThat(stream.drain()).contains("event: ended", "\"reconnect\":false");
     assertThat(stream.stream().isOver()).isTrue();
   }
 
@@ -193,15 +225,17 @@ final class WorkRoutesTest {
 
     gateway.context.slots().shutDown();
 
+    assertThat(stream.drain()).contains("event: ended", "\"reconnect\":true");
+
     assertThat(stream.stream().isOver()).isTrue();
     assertThat(submit()).isCompletedExceptionally();
   }
 
   @Test
-  void aTokenForAnotherNameDoesNotSeeTheStream() {
+  void anotherTokenDoesNotSeeTheStream() {
     open(true, "");
     gateway.callAs(
-        new Grant("id", "other", Set.of(Role.WORK), List.of(), List.of("sms"), Optional.empty()));
+        new Grant("id", "other", Set.of(Role.WORK), Grant.ALL, Grant.ALL, Optional.empty()));
 
     gateway.send("DELETE " + path).assertProblem(404, "no such stream");
   }

@@ -5,9 +5,13 @@ import io.kringle.node.clients.ClientListMessage.ClientPage;
 import io.kringle.replication.service.VerifiedClient;
 import io.kringle.ring.Id;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The latest reports of the client nodes that report here. Used in steps of the node. */
 final class ClientTable {
@@ -23,6 +27,9 @@ final class ClientTable {
   private final Scheduler clock;
   private final NavigableMap<Id, Entry> entries = new TreeMap<>();
   private long sweptAt;
+
+  /** The programs that use this node over HTTP. */
+  Collection<VerifiedClient> programs = List.of();
 
   private record Entry(VerifiedClient client, long reportedAt) {}
 
@@ -46,10 +53,15 @@ final class ClientTable {
 
   ClientPage page(Optional<Id> after) {
     sweep();
-    return new ClientPage(
+    Stream<VerifiedClient> nodes =
         after.map(id -> entries.tailMap(id, false)).orElse(entries).values().stream()
             .limit(ClientListMessage.MAX_ITEMS)
-            .map(Entry::client)
+            .map(Entry::client);
+    return new ClientPage(
+        Stream.concat(nodes, programs.stream())
+            .filter(client -> after.isEmpty() || client.id().compareTo(after.get()) > 0)
+            .sorted(Comparator.comparing(VerifiedClient::id))
+            .limit(ClientListMessage.MAX_ITEMS)
             .toList(),
         isFull());
   }

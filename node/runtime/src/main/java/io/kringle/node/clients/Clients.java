@@ -3,18 +3,24 @@ package io.kringle.node.clients;
 import io.kringle.ClientList;
 import io.kringle.MemberList;
 import io.kringle.RingMember;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.node.clients.ClientListMessage.ClientReport;
 import io.kringle.node.clients.ClientListMessage.ListClients;
 import io.kringle.node.clients.ClientListMessage.ReportAccepted;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.observe.OperationTally;
 import io.kringle.node.spi.observe.OperationTimers;
+import io.kringle.replication.service.VerifiedClient;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Tracks the nodes that use the ring without storing data (clients), so that any node can list
@@ -66,6 +72,11 @@ public final class Clients {
         context.identities().own().map(profile -> new ClientReporter(context, profile, operations));
   }
 
+  /** See {@link ClientDirectory#include}. */
+  public void include(Collection<VerifiedClient> programs) {
+    table.programs = programs;
+  }
+
   /** Starts the reports of a client that has joined its ring. */
   public void start() {
     reporter.ifPresent(ClientReporter::start);
@@ -90,10 +101,24 @@ public final class Clients {
     } else {
       table.put(context.identities().verify(from.id(), report.profile()));
     }
-    timers.ifPresent(operations -> operations.addReported(report.operations()));
+    Grant grant = context.world().links().grant(from);
+    timers.ifPresent(
+        operations ->
+            operations.addReported(
+                report.operations().stream().filter(count -> isPermitted(grant, count)).toList()));
     if (!report.operations().isEmpty()) {
       recordSoon();
     }
+  }
+
+  /** A client adds only to the series of the names that its token may use in that way. */
+  private static boolean isPermitted(Grant grant, OperationTally.Count count) {
+    boolean mayOnlyRead =
+        count.operation().startsWith("cache") || count.operation().endsWith("_manage");
+    return count.resource().isEmpty()
+        || Stream.of(Role.values())
+            .filter(role -> mayOnlyRead || role == Role.PUBLISH || role == Role.WORK)
+            .anyMatch(role -> grant.topicDenial(role, count.resource()).isEmpty());
   }
 
   private void recordSoon() {

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Offers this node's names to one member that uses them, each second. That also keeps a connection
@@ -38,6 +39,7 @@ final class HostHeartbeats {
   private final LayerContext node;
   private final Peer member;
   private final long session;
+  private final Predicate<Name> isAvoided;
   private final Runnable onEnd;
   private final Map<Name, Offer> offers = new LinkedHashMap<>();
   private final Alarm next;
@@ -49,7 +51,9 @@ final class HostHeartbeats {
   private boolean isEnded;
   private int failures;
 
-  HostHeartbeats(LayerContext node, Peer member, long session, Runnable onEnd) {
+  HostHeartbeats(
+      LayerContext node, Peer member, long session, Predicate<Name> isAvoided, Runnable onEnd) {
+    this.isAvoided = isAvoided;
     this.node = node;
     this.member = member;
     this.session = session;
@@ -71,7 +75,8 @@ final class HostHeartbeats {
     }
   }
 
-  private void changed() {
+  /** Sends a heartbeat now. */
+  void changed() {
     hasChanged = true;
     next.within(Duration.ZERO);
   }
@@ -82,7 +87,12 @@ final class HostHeartbeats {
     }
     isInFlight = true;
     hasChanged = false;
-    Heartbeat beat = new Heartbeat(session, List.copyOf(offers.values()));
+    List<Name> avoided = offers.keySet().stream().filter(isAvoided).toList();
+    Heartbeat beat =
+        new Heartbeat(
+            session,
+            List.copyOf(offers.values()),
+            avoided.isEmpty() ? Optional.empty() : Optional.of(avoided));
     node.routing().ask(member, beat, OPTIONS, this::answered);
   }
 

@@ -7,12 +7,14 @@ import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
 import io.kringle.common.access.Role;
 import io.kringle.replication.service.ClientProfile;
+import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Requirement;
 import io.kringle.ring.Schema;
 import java.util.List;
+import java.util.Optional;
 
 /** The messages between hosts, the registries of their names, and the members that use them. */
 public sealed interface HostMessage extends Message {
@@ -117,10 +119,17 @@ public sealed interface HostMessage extends Message {
    * Tells a member that the sender is alive, and replaces its earlier offers.
    *
    * @param session identifies a run of the sender
+   * @param avoided the names whose handlers have stalled
    */
-  record Heartbeat(long session, List<Offer> offers) implements HostMessage {
+  record Heartbeat(long session, List<Offer> offers, @Added Optional<List<Name>> avoided)
+      implements HostMessage {
     public Heartbeat {
       offers = Ranges.atMost("offers", MAX_NAMES, offers);
+      avoided = avoided.map(names -> Ranges.atMost("names", MAX_NAMES, names));
+    }
+
+    public Heartbeat(long session, List<Offer> offers) {
+      this(session, offers, Optional.empty());
     }
   }
 

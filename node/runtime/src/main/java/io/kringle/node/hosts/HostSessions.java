@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Tracks the hosts that this member uses, by their heartbeats.
@@ -93,6 +94,8 @@ final class HostSessions {
         unwanted.add(offer.name());
       }
     }
+    List<Name> avoided = beat.avoided().orElse(List.of());
+    session.names.forEach((name, host) -> host.isAvoided = avoided.contains(name));
     if (session.names.isEmpty() && !session.isWaiting()) {
       sessions.remove(from.id());
     } else {
@@ -169,6 +172,14 @@ final class HostSessions {
   /** Returns the names for which requests wait in vain. */
   List<Name> missed() {
     return names.values().stream().filter(NameHosts::isMissed).map(hosts -> hosts.name).toList();
+  }
+
+  /** Returns the clients whose handlers have stalled. Members report their own. */
+  Stream<RemoteHost> avoidedClients() {
+    return sessions.values().stream()
+        .filter(session -> session.peer.isClient())
+        .flatMap(session -> session.names.values().stream())
+        .filter(RemoteHost::isAvoided);
   }
 
   int size() {

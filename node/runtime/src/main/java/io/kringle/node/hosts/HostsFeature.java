@@ -1,6 +1,7 @@
 package io.kringle.node.hosts;
 
 import io.kringle.common.Result;
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
@@ -9,6 +10,7 @@ import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.ring.Schema;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -22,6 +24,11 @@ public final class HostsFeature implements Feature {
   @Override
   public void messages(Schema schema) {
     HostMessage.register(schema);
+  }
+
+  @Override
+  public List<Record> settings(SettingsReader reader) {
+    return List.of(reader.read("", HostSettings.class));
   }
 
   @Override

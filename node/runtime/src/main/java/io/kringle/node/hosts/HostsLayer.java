@@ -4,7 +4,7 @@ import io.kringle.Finding;
 import io.kringle.HostedName;
 import io.kringle.HostedName.Kind;
 import io.kringle.Names;
-import io.kringle.node.config.Release;
+import io.kringle.common.HandlerProgress;
 import io.kringle.node.hosts.HostMessage.Heartbeat;
 import io.kringle.node.hosts.HostMessage.HostRequest;
 import io.kringle.node.hosts.HostMessage.Name;
@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Implements {@link Hosts}. A node has up to three parts in it: host, registry and owner. */
 final class HostsLayer implements Hosts, RingListener {
@@ -45,7 +46,9 @@ final class HostsLayer implements Hosts, RingListener {
   HostsLayer(LayerContext node) {
     this.node = node;
     String name = node.settings().get(MemberSettings.class).name().orElse("");
-    profile = new ClientProfile(name, Release.VERSION);
+    profile =
+        new ClientProfile(
+            name, node.settings().get(HostSettings.class).applicationVersion().orElse(""));
     local = new LocalHost(node, profile);
     registry = new HostRegistry(node, local::received);
     sessions = new HostSessions(node);
@@ -77,6 +80,11 @@ final class HostsLayer implements Hosts, RingListener {
   @Override
   public void serve(Kind kind, Supplier<SortedMap<String, Message>> offers, Handler handler) {
     local.serve(kind, offers, handler);
+  }
+
+  @Override
+  public HandlerProgress progress(Kind kind, String name) {
+    return Name.isHostable(name) ? local.progress(new Name(kind, name)) : new HandlerProgress();
   }
 
   @Override
@@ -139,6 +147,27 @@ final class HostsLayer implements Hosts, RingListener {
             .map(name -> "requests wait for " + name + ", which no process hosts; start one")
             .toList();
     report.actions(Finding.NO_HOST, missed, "kringle status");
+    report.warnings(
+        Finding.HANDLER_STALLED,
+        Stream.concat(
+                local.names().stream()
+                    .filter(local::isAvoided)
+                    .map(name -> stalled("this node", name)),
+                sessions
+                    .avoidedClients()
+                    .map(
+                        host ->
+                            stalled(
+                                node.identities().describe(host.peer().id(), Optional.empty()),
+                                host.offer.name())))
+            .toList());
+  }
+
+  private static String stalled(String host, Name name) {
+    return host
+        + " finishes no request for "
+        + name
+        + ", so other hosts take its keys; take a thread dump, and restart it";
   }
 
   private List<Name> missed() {

@@ -5,6 +5,7 @@ import io.kringle.HostedName.Kind;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.HandlerProgress;
 import io.kringle.node.hosts.HostMessage.HostFailure;
 import io.kringle.node.hosts.HostMessage.HostRequest;
 import io.kringle.node.hosts.HostMessage.HostResponse;
@@ -22,6 +23,7 @@ import io.kringle.routing.Responder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,7 @@ final class LocalHost {
   private final Map<Kind, Served> kinds = new EnumMap<>(Kind.class);
   private final Map<Name, NameRegistration> names = new LinkedHashMap<>();
   private final Map<Peer, HostHeartbeats> members = new LinkedHashMap<>();
+  private final Map<Name, HandlerProgress> progress = new HashMap<>();
   private final List<Runnable> draining = new ArrayList<>();
   private boolean isDrained;
 
@@ -71,6 +74,7 @@ final class LocalHost {
       }
     }
     offers.values().forEach(this::register);
+    progress.keySet().retainAll(names.keySet());
   }
 
   /** At the limit, the names that are registered already keep their places. */
@@ -126,7 +130,9 @@ final class LocalHost {
     }
     members
         .computeIfAbsent(
-            member, first -> new HostHeartbeats(node, member, session, () -> ended(member)))
+            member,
+            first ->
+                new HostHeartbeats(node, member, session, this::isAvoided, () -> ended(member)))
         .offer(hosted.offer);
   }
 
@@ -147,7 +153,12 @@ final class LocalHost {
       wrapping.fail(Failure.Kind.NO_SERVICE, node.ring().self() + " no longer hosts " + name);
     } else {
       Message body = node.codec().decode(request.request().array());
+      boolean wasAvoided = isAvoided(name);
       served.handler().handle(name.text(), owner, body, wrapping);
+      if (!wasAvoided && isAvoided(name)) {
+        // This was the probe, and one is enough.
+        members.values().forEach(HostHeartbeats::changed);
+      }
     }
   }
 
@@ -167,6 +178,18 @@ final class LocalHost {
     public void fail(Failure failure) {
       owner.reply(new HostFailure(failure.kind(), failure.message()));
     }
+  }
+
+  /** A name that is offered to no other node has no progress that lasts. */
+  HandlerProgress progress(Name name) {
+    return names.containsKey(name)
+        ? progress.computeIfAbsent(name, first -> new HandlerProgress())
+        : new HandlerProgress();
+  }
+
+  boolean isAvoided(Name name) {
+    HandlerProgress known = progress.get(name);
+    return known != null && known.isAvoided(node.world().now());
   }
 
   void lost(Peer peer) {

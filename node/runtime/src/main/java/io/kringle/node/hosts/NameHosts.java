@@ -85,7 +85,9 @@ final class NameHosts {
     for (int i = 0; isSettled && i < hosts.size(); i++) {
       RemoteHost host = hosts.get(i);
       long weight = weight(key, host.peer().id());
-      if ((best == null || weight > highest) && !excluded.contains(host.peer())) {
+      boolean isBetter =
+          best == null || (host.isAvoided == best.isAvoided ? weight > highest : best.isAvoided);
+      if (isBetter && !excluded.contains(host.peer())) {
         best = host;
         highest = weight;
       }

@@ -15,6 +15,7 @@ final class RemoteHost implements Hosts.Host {
   final Offer offer;
 
   private final Message options;
+  boolean isAvoided;
 
   RemoteHost(HostSession session, Offer offer, Message options) {
     this.session = session;
@@ -30,6 +31,11 @@ final class RemoteHost implements Hosts.Host {
   @Override
   public Message options() {
     return options;
+  }
+
+  @Override
+  public boolean isAvoided() {
+    return isAvoided;
   }
 
   @Override

@@ -36,6 +36,7 @@ final class Frontends {
         new FrontendContext(
             node, config.data(), config.http().map(at -> httpSettings(config, at)), settings);
     context.shared(GatewayCallers.class, () -> node.feature(GatewayCallers.class));
+
     context.shared(ObservationRegistry.class, ((LiveNode) node).calls().tracing()::registry);
     Map<String, Frontend.Server> servers = new HashMap<>();
     try {

@@ -142,6 +142,11 @@ final class HandlerPool implements Handlers {
     return workers.isWorker();
   }
 
+  @Override
+  public boolean isInterrupted() {
+    return interrupted;
+  }
+
   /** Interrupts the running calls, and starts no more, except those of {@link #run}. */
   void interrupt() {
     interrupted = true;

@@ -86,6 +86,14 @@ public interface Handlers {
     }
   }
 
+  /**
+   * Whether the stopping node has interrupted its handlers. What they throw from then on is no
+   * failure of the application.
+   */
+  default boolean isInterrupted() {
+    return false;
+  }
+
   /** Returns handlers that run on the node's event loop, for those that never block. */
   Handlers onLoop();
 

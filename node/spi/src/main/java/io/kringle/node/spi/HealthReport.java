@@ -58,6 +58,11 @@ public final class HealthReport {
     warnings.add(finding.tag(text));
   }
 
+  /** Adds the first of many similar warnings. */
+  public void warnings(Finding finding, List<String> texts) {
+    texts.stream().limit(MAX_SIMILAR).forEach(text -> warning(finding, text));
+  }
+
   /** Returns whether a problem has been reported so far. */
   public boolean hasProblems() {
     return !problems.isEmpty();

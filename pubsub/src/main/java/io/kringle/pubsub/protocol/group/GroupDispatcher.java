@@ -1,11 +1,14 @@
 package io.kringle.pubsub.protocol.group;
 
+import io.kringle.Finding;
 import io.kringle.MissedMessages;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.common.Failure;
+import io.kringle.common.LostWork;
 import io.kringle.common.Result;
 import io.kringle.common.io.Logs;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicOperations.Event;
@@ -18,6 +21,7 @@ import io.kringle.pubsub.messages.ConsumerMessage.LastFailure;
 import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.GroupMessage.Deliver;
 import io.kringle.pubsub.messages.GroupMessage.DeliverAck;
+import io.kringle.pubsub.messages.GroupMessage.FailureReason;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
@@ -101,6 +105,11 @@ public final class GroupDispatcher implements RelaySubscriber {
   private Failure endReason = ENDED;
 
   private long dispatchFrom;
+
+  /** The latest {@linkplain LostWork suspect} that was delivered. Others wait until it is over. */
+  private @Nullable Pending suspect;
+
+  private @Nullable Pending culprit;
 
   GroupDispatcher(
       TopicsContext context,
@@ -274,6 +283,7 @@ public final class GroupDispatcher implements RelaySubscriber {
   }
 
   private void acknowledged(Member member, long sequence) {
+    member.progress.finished();
     member.inFlight.remove(sequence);
     if (progress.done(sequence)) {
       pending.remove(sequence);
@@ -283,7 +293,8 @@ public final class GroupDispatcher implements RelaySubscriber {
   private void apply(MemberReport report, Member member) {
     stillValid(report.done(), report).forEach(sequence -> acknowledged(member, sequence));
     for (long sequence : stillValid(report.returned(), report)) {
-      failed(member, sequence, report.reasonOf(sequence));
+      member.progress.finished();
+      failed(member, report.reasonOf(sequence));
     }
     stillValid(report.declined(), report).forEach(sequence -> pending.revoke(sequence, member));
     stillValid(report.inFlight(), report)
@@ -301,7 +312,11 @@ public final class GroupDispatcher implements RelaySubscriber {
     // Only a report tells whether a message has reached the handler.
     member
         .overdue(context.world().now())
-        .forEach(sequence -> failed(member, sequence, "it was not acknowledged in time"));
+        .forEach(
+            sequence ->
+                failed(
+                    member,
+                    new FailureReason(sequence, "it was not acknowledged in time", false, false)));
   }
 
   /**
@@ -324,17 +339,23 @@ public final class GroupDispatcher implements RelaySubscriber {
   }
 
   /** Counts a failed delivery, and schedules a retry with jitter while other messages proceed. */
-  private void failed(Member member, long sequence, String reason) {
+  private void failed(Member member, FailureReason reason) {
+    long sequence = reason.sequence();
     Pending message = pending.revoke(sequence, member).orElse(null);
     if (message != null) {
+      message.isFinal = reason.isFinal();
+      message.losses = reason.isLost() ? message.losses + 1 : 0;
+      culprit = LostWork.isCulprit(message.losses) ? message : culprit;
       message.last =
-          ++message.failures < member.attempts
+          ++message.failures < member.attempts && !message.isFinal
               ? Optional.empty()
-              : Optional.of(new LastFailure(context.world().wallClock(), member.name, reason));
-      if (progress.setAside(new FailedMessage(sequence, message.failures, message.last))) {
+              : Optional.of(
+                  new LastFailure(context.world().wallClock(), member.name, reason.text()));
+      if (progress.setAside(
+          new FailedMessage(sequence, message.failures, message.last, message.losses))) {
         pending.setAside(message);
       }
-      long mean = member.pauseMillis(message.failures);
+      long mean = message.isFinal ? 0 : member.pauseMillis(message.failures);
       delay(message, Duration.ofMillis(mean / 2 + context.world().random().nextLong(mean + 1)));
     }
   }
@@ -353,7 +374,9 @@ public final class GroupDispatcher implements RelaySubscriber {
     List<Long> held = List.copyOf(member.inFlight.keySet());
     List<Long> begun = held.stream().filter(member.begun::contains).toList();
     (begun.isEmpty() ? held.stream().limit(1) : begun.stream())
-        .forEach(sequence -> failed(member, sequence, "its member was lost"));
+        .forEach(
+            sequence ->
+                failed(member, new FailureReason(sequence, "its member was lost", false, true)));
     held.forEach(sequence -> pending.revoke(sequence, member));
   }
 
@@ -370,7 +393,7 @@ public final class GroupDispatcher implements RelaySubscriber {
       if (!progress.isInWindow(message.sequence)) {
         return;
       }
-      if (!message.isBusy && now - message.notBefore >= 0) {
+      if (!message.isBusy && now - message.notBefore >= 0 && !waitsForSuspect(message)) {
         Optional<Member> member = members.next(message.lastHolder);
         if (member.isEmpty()) {
           return;
@@ -384,6 +407,13 @@ public final class GroupDispatcher implements RelaySubscriber {
     }
   }
 
+  private boolean waitsForSuspect(Pending message) {
+    return LostWork.isSuspect(message.losses)
+        && suspect != null
+        && suspect.isHeld()
+        && pending.contains(suspect);
+  }
+
   private void dispatch(Pending message, Member member) {
     if (message.payload.isEmpty()) {
       message.isBusy = true;
@@ -394,7 +424,7 @@ public final class GroupDispatcher implements RelaySubscriber {
     }
     NumberedMessage numbered =
         new NumberedMessage(message.sequence, message.payload.get(), message.time);
-    if (message.failures >= member.attempts) {
+    if (message.failures >= member.attempts || message.isFinal) {
       message.isBusy = true;
       LastFailure last =
           message.last.orElseGet(
@@ -418,6 +448,9 @@ public final class GroupDispatcher implements RelaySubscriber {
       return;
     }
 
+    suspect = LostWork.isSuspect(message.losses) ? message : suspect;
+    culprit = LostWork.isCulprit(message.losses) ? message : culprit;
+    member.begun(context.world().now());
     member.unconfirmed.add(message.sequence);
     pending.assign(message, member, context.world().now());
     context
@@ -492,6 +525,25 @@ public final class GroupDispatcher implements RelaySubscriber {
       }
       remove(member);
       dispatch();
+    }
+  }
+
+  void health(HealthReport report) {
+    report.warnings(
+        Finding.HANDLER_STALLED,
+        members.stalled().stream()
+            .map(
+                member ->
+                    member
+                        + " finishes no message of "
+                        + name
+                        + "; take a thread dump, and restart it")
+            .toList());
+    if (culprit != null && pending.contains(culprit) && LostWork.isCulprit(culprit.losses)) {
+      report.action(
+          Finding.WORK_LOSES_PROCESSES,
+          "message %s of %s keeps losing its members, and may be what ends them; fix their handler"
+              .formatted(culprit.sequence, name));
     }
   }
 

@@ -9,8 +9,8 @@ import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
-import io.kringle.node.spi.ApiFailures;
 import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.Rejection;
 import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.TopicOperations.Member;
 import io.kringle.pubsub.TopicOperations.Membership;
@@ -89,7 +89,10 @@ final class GroupMember implements Membership {
   /** The deletion of the group that this member has seen before its confirmation. */
   private long replaces = ConsumerMessage.NOBODY;
 
-  /** Why those of the returned messages have failed that had their last attempt. */
+  /**
+   * Why those of the returned messages have failed that had their last attempt, or lost their
+   * program.
+   */
   private final Map<Long, FailureReason> reasons = new LinkedHashMap<>();
 
   /** The rejections in the report in flight, except for messages redelivered here since. */
@@ -260,7 +263,7 @@ final class GroupMember implements Membership {
     if (whole.isPresent()) {
       invokeHandler(message, epoch, whole.get());
     } else if (read instanceof Result.Failed<?> failed) {
-      settleIfValid(message.sequence(), epoch, false, failed.failure().message());
+      settleIfValid(message.sequence(), epoch, false, Rejection.failed(failed.failure().message()));
     } else if (!hasEnded) {
       context.counters().skipped++;
       handler.missed(
@@ -269,9 +272,9 @@ final class GroupMember implements Membership {
     }
   }
 
-  private void settleIfValid(long sequence, int epoch, boolean isHandled, String reason) {
+  private void settleIfValid(long sequence, int epoch, boolean isHandled, Rejection why) {
     if (isValid(sequence, epoch)) {
-      settle(sequence, isHandled, reason);
+      settle(sequence, isHandled, why);
     }
   }
 
@@ -294,7 +297,7 @@ final class GroupMember implements Membership {
     } catch (RuntimeException thrown) {
       String call = "message %d of consumer group '%s', which will be redelivered";
       context.subscriberFailed(name.topic(), call.formatted(sequence, name.group()), thrown);
-      settle(sequence, false, ApiFailures.reason(thrown));
+      settle(sequence, false, Rejection.of(thrown));
     }
   }
 
@@ -303,12 +306,20 @@ final class GroupMember implements Membership {
     return current != null && current.number() == delivery.number();
   }
 
-  private void settle(long sequence, boolean isHandled, String reason) {
+  private void settle(long sequence, boolean isHandled, Rejection why) {
     Delivery delivery = inFlight.remove(sequence);
     if (delivery != null) {
-      (isHandled ? done : returned).add(sequence);
-      if (!isHandled && delivery.number() >= options.maxAttempts()) {
-        reasons.put(sequence, new FailureReason(sequence, reason));
+      boolean isFinal = why.kind() == Rejection.Kind.FINAL;
+      boolean isLost = why.kind() == Rejection.Kind.LOST;
+      if (isHandled) {
+        done.add(sequence);
+      } else if (why.kind() == Rejection.Kind.DECLINED) {
+        declined.add(sequence);
+      } else {
+        returned.add(sequence);
+        if (isFinal || isLost || delivery.number() >= options.maxAttempts()) {
+          reasons.put(sequence, new FailureReason(sequence, why.reason(), isFinal, isLost));
+        }
       }
       if (isHandled && isReporting) {
         tellSoon(sequence);

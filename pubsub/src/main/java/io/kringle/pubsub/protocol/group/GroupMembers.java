@@ -1,6 +1,7 @@
 package io.kringle.pubsub.protocol.group;
 
 import io.kringle.GroupOptions;
+import io.kringle.common.HandlerProgress;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.ring.Id;
@@ -81,7 +82,8 @@ final class GroupMembers {
     Iterator<Member> each = members.values().iterator();
     while (each.hasNext() && (found == null || found.equals(avoided))) {
       Member member = each.next();
-      if (member.inFlight.size() < member.concurrency) {
+      if (member.inFlight.size() < member.concurrency
+          && (!isAvoided(member) || members.values().stream().allMatch(this::isAvoided))) {
         found = found == null || !member.equals(avoided) ? member : found;
       }
     }
@@ -90,6 +92,15 @@ final class GroupMembers {
       members.put(found.key, found);
     }
     return Optional.ofNullable(found);
+  }
+
+  private boolean isAvoided(Member member) {
+    return member.concurrency == 0 || member.progress.isAvoided(context.world().now());
+  }
+
+  /** Names the members that finish nothing. */
+  List<String> stalled() {
+    return members.values().stream().filter(this::isAvoided).map(member -> member.name).toList();
   }
 
   @Nullable Member holderOf(long sequence) {
@@ -122,6 +133,8 @@ final class GroupMembers {
     /** The messages that its handler had begun at its last report. */
     final Set<Long> begun = new HashSet<>();
 
+    final HandlerProgress progress = new HandlerProgress();
+
     private @Nullable Peer node;
     private int concurrency;
     private long ackTimeoutNanos;
@@ -137,6 +150,10 @@ final class GroupMembers {
 
     Peer node() {
       return Objects.requireNonNull(node);
+    }
+
+    void begun(long now) {
+      progress.begun(now, Duration.ofNanos(ackTimeoutNanos));
     }
 
     long number() {

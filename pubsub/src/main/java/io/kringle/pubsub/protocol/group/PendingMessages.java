@@ -50,6 +50,12 @@ final class PendingMessages {
     /** Present if the latest failure was that of a last attempt. */
     Optional<LastFailure> last = Optional.empty();
 
+    /** Whether its handler has asked for no retry. A new dispatcher tries it once more. */
+    boolean isFinal;
+
+    /** How often in a row its member was lost. */
+    int losses;
+
     long notBefore;
 
     /** Whether the message is being read or dead-lettered. */
@@ -69,6 +75,7 @@ final class PendingMessages {
       if (earlier != null) {
         failures = earlier.failures();
         last = earlier.last();
+        losses = earlier.losses();
       }
     }
 

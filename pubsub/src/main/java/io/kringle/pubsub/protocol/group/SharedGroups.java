@@ -6,6 +6,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicOperations.Member;
@@ -84,6 +85,10 @@ public final class SharedGroups {
             context, name, number, handler, options, () -> members.remove(number), done);
     members.put(number, member);
     member.begin();
+  }
+
+  public void health(HealthReport report) {
+    dispatchers.values().forEach(dispatcher -> dispatcher.health(report));
   }
 
   public void handled(Peer from, GroupMessage.Handled handled) {

@@ -104,7 +104,10 @@ public final class FieldRanges {
 
   /** Returns the size of a write's keys and value. */
   public static int bytes(Write write) {
-    int bytes = bytes(write.key()) + write.value().orElse(Bytes.EMPTY).size();
+    int bytes =
+        bytes(write.key())
+            + write.value().orElse(Bytes.EMPTY).size()
+            + (write.once().isPresent() ? Stored.WriteReceipt.BYTES : 0);
     if (write.edit().orElse(null) instanceof Edit.Attach attach) {
       return bytes + attach.data().size();
     }

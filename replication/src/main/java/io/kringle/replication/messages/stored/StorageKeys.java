@@ -1,6 +1,7 @@
 package io.kringle.replication.messages.stored;
 
 import io.kringle.Names;
+import io.kringle.common.RequestKey;
 import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.CollectionKind;
 import io.kringle.ring.Id;
@@ -79,6 +80,17 @@ public final class StorageKeys {
     return VALUE + record + HexFormat.of().toHexDigits(number);
   }
 
+  /** Returns the key of a {@link Stored.WriteReceipt}, which sorts after the record's values. */
+  public static String ofReceipt(Id record, RequestKey key) {
+    return VALUE + record + "r" + key.name();
+  }
+
+  /** Returns the position after the values and receipts of a record. */
+  public static RecordKey afterValues(Id record) {
+    return new RecordKey(record, VALUE + record + "s");
+  }
+
+  /** Whether a row only accompanies a record, as a large value or a receipt. */
   public static boolean isValue(String key) {
     return key.startsWith(VALUE);
   }

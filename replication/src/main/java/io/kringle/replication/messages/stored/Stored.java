@@ -1,6 +1,7 @@
 package io.kringle.replication.messages.stored;
 
 import io.kringle.common.Bytes;
+import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Message;
 
 /**
@@ -17,6 +18,7 @@ public sealed interface Stored extends Message
         LedgerItems.Upload.Chunk,
         LargeRecord,
         Stored.Value,
+        Stored.WriteReceipt,
         Stored.CollectionItem {
   /** Returns the log index of the last change. */
   long index();
@@ -31,4 +33,15 @@ public sealed interface Stored extends Message
 
   /** A value of a {@link LargeRecord}. */
   record Value(long index, Bytes bytes) implements Stored {}
+
+  /**
+   * The outcome of a write with an idempotency key, stored at the id of its record.
+   *
+   * @param expires the arc's time from which the leader may remove it
+   */
+  record WriteReceipt(long index, long fingerprint, WriteOutcome outcome, long expires)
+      implements Stored {
+    /** An upper bound of the row with its key. */
+    public static final int BYTES = 192;
+  }
 }

@@ -11,6 +11,7 @@ import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.KringleBlobs;
 import io.kringle.blobs.runtime.BlobRoom;
+import io.kringle.http.model.EndedJson;
 import io.kringle.http.route.EntityTags;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
@@ -162,7 +163,7 @@ final class BlobTransfers {
     StreamSlots.Slot slot = request.context().slots().take(request.caller(), GAUGE);
     // Bounded by the number of nodes.
     EventQueue events = new EventQueue(Integer.MAX_VALUE);
-    slot.onShutdown(events::end);
+    slot.onShutdown(() -> events.end(EndedJson.NODE_STOPS));
     KringleBlobs blobs = request.node().blobs();
     Optional<String> tag = request.query().text("tag");
     request

@@ -5,6 +5,8 @@ import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.protocol.swarm.Tracker;
 import io.kringle.common.Async;
 import io.kringle.common.Result;
+import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -44,14 +46,22 @@ public final class TrackerService {
     Routing routing = node.routing();
     routing.onDeliver(
         BlobMessage.Announce.class,
-        (delivery, request, responder) -> reply(responder, sample(delivery.origin(), request)));
+        (delivery, request, responder) -> {
+          List<Peer> peers = sample(delivery.origin(), request);
+          // In a large ring, a client's token is unknown here until it connects.
+          if (node.world().links().grant(delivery.origin()).equals(Grant.NOTHING)) {
+            reply(responder, peers);
+          } else {
+            replyIfPermitted(delivery.origin(), request.id(), responder, peers);
+          }
+        });
     routing.onDeliver(
         BlobMessage.ListPeers.class,
         (delivery, request, responder) -> {
           long now = node.world().now();
           List<Peer> peers = new ArrayList<>(tracker.peers(request.id(), false, now));
           peers.addAll(tracker.peers(request.id(), true, now));
-          reply(responder, peers);
+          replyIfPermitted(delivery.origin(), request.id(), responder, peers);
         });
     routing.onDeliver(
         BlobMessage.FindCandidates.class,
@@ -73,6 +83,18 @@ public final class TrackerService {
         request.isDialable() && !origin.isClient(),
         world.now(),
         world.random());
+  }
+
+  /** A token with prefixes learns only of the peers of its own blobs. */
+  private void replyIfPermitted(Peer origin, BlobId id, Responder responder, List<Peer> peers) {
+    BlobPermissions permissions = BlobPermissions.of(node.world(), origin);
+    if (origin.isClient() && permissions.isRestricted()) {
+      permissions
+          .require(Role.READ, id, catalog)
+          .start(verdict -> reply(responder, verdict.isOk() ? peers : List.of()));
+    } else {
+      reply(responder, peers);
+    }
   }
 
   private static void reply(Responder responder, List<Peer> peers) {

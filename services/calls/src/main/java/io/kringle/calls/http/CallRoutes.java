@@ -4,9 +4,7 @@ import static io.kringle.common.access.Role.PUBLISH;
 import static io.kringle.common.access.Role.WORK;
 import static io.kringle.http.model.Parameter.duration;
 import static io.kringle.http.model.Parameter.flag;
-import static io.kringle.http.model.Parameter.integer;
 import static io.kringle.http.model.Parameter.text;
-import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 
@@ -15,6 +13,7 @@ import io.kringle.KringleServices;
 import io.kringle.http.model.ServiceErrorJson;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Body;
+import io.kringle.http.route.IdempotencyKey;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
@@ -27,7 +26,6 @@ import java.util.concurrent.CompletionStage;
 
 /** The HTTP endpoints for calling a service, and for providing one from an HTTP client. */
 public final class CallRoutes implements RouteProvider {
-  private static final int MAX_KEY_LENGTH = 256;
 
   @Override
   public String tag() {
@@ -40,29 +38,22 @@ public final class CallRoutes implements RouteProvider {
         post("callService", CallPaths.CALL, PUBLISH, "calls a [service](#services) by key")
             .parameters(duration("timeout"))
             .statuses(200, 404, 413, 415, 422, 429, 502)
-            .messageHeaders(text("Idempotency-Key"))
+            .messageHeaders(IdempotencyKey.HEADER)
             .accepts(Body.BYTES)
             .returns(Body.BYTES, 200)
             .returns(Body.problem(ServiceErrorJson.class), 422)
             .to(CallRoutes::call),
         get("serveCalls", CallPaths.SERVICE, WORK, "[hosts](#serving) a service")
             .parameters(
-                integer("concurrency"),
-                flag("confirm"),
-                duration("deduplicate"),
-                flag("idempotent"),
-                text("needs"),
-                flag("anywhere"))
+                WorkStreams.parameters(
+                    duration("deduplicate"), flag("idempotent"), text("needs"), flag("anywhere")))
             .statuses(200, 409, 429)
             .events(WorkStreams.GAUGE, WorkStreams.events("request", WorkJson.Call.class))
             .to(ClientServices::open));
   }
 
   private static CompletionStage<Response> call(Request request, String service, String key) {
-    Optional<String> id = request.header("Idempotency-Key");
-    if (id.filter(text -> text.isEmpty() || text.length() > MAX_KEY_LENGTH).isPresent()) {
-      throw badRequest("Idempotency-Key must have 1 to " + MAX_KEY_LENGTH + " characters");
-    }
+    Optional<String> id = IdempotencyKey.text(request);
     CallOptions timeout = CallOptions.timeout(request.timeout()).headers(request.messageHeaders());
     CallOptions options = id.map(timeout::idempotencyKey).orElse(timeout);
     KringleServices services = request.node().services();

@@ -6,6 +6,7 @@ import io.kringle.CallContext;
 import io.kringle.KringleService;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
+import io.kringle.UnfinishedException;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Parameters;
@@ -32,6 +33,9 @@ import java.util.function.Supplier;
 final class ClientServices {
   /** Bounds calls that continue after their caller has given up. */
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
+
+  private static final UnfinishedException CANCELLED =
+      UnfinishedException.lost("the caller has cancelled the call");
 
   /** By service name. Guarded by this. */
   private final Map<String, Served> served = new HashMap<>();
@@ -142,9 +146,14 @@ final class ClientServices {
           return new WorkJson.Call(
               call.key(), call.id(), call.caller(), left, call.headers(), JsonBytes.of(body));
         };
-    return dispatcher.submit(
-        number -> QueuedEvent.lazy(number, "request", json, body),
-        timeout,
-        options.deduplicate().isPresent() ? timeout.plus(MAX_TIMEOUT) : timeout);
+    WorkDispatcher.Result result =
+        dispatcher.submit(
+            number -> QueuedEvent.lazy(number, "request", json, body),
+            timeout,
+            options.deduplicate().isPresent() ? timeout.plus(MAX_TIMEOUT) : timeout);
+    if (options.deduplicate().isEmpty()) {
+      var unused = call.cancelled().thenRun(() -> result.completeExceptionally(CANCELLED));
+    }
+    return result;
   }
 }

@@ -19,6 +19,8 @@ final class Answer {
   /** Takes the request out of its queue. Used in steps of the node. */
   private Runnable withdraw = () -> {};
 
+  private Runnable tell = () -> {};
+
   private volatile boolean isCancelled;
 
   /** The actions to run on release; null afterwards. Guarded by this. */
@@ -64,9 +66,15 @@ final class Answer {
     withdraw = then;
   }
 
+  /** Sets how a handler that has begun learns of the cancellation. */
+  void alsoWhenCancelled(Runnable then) {
+    tell = then;
+  }
+
   void cancel() {
     isCancelled = true;
     withdraw.run();
+    tell.run();
   }
 
   boolean isCancelled() {

@@ -121,6 +121,11 @@ sealed interface CallMessage extends Message {
     boolean remembers() {
       return keepMillis > 0;
     }
+
+    /** Whether a call that a lost host may have handled can go to another. */
+    boolean mayRepeat() {
+      return !remembers() || isIdempotent;
+    }
   }
 
   /** A request that the owner of its key passes to a host. */

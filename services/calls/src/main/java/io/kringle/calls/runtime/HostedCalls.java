@@ -117,6 +117,8 @@ final class HostedCalls {
         done.accept(Result.ok(given));
       } else if (response instanceof ServiceRefused refusal) {
         refused(host.peer(), refusal);
+      } else if (response instanceof NoHost gone && gone.isInDoubt()) {
+        lost(gone.reason());
       } else if (response instanceof NoHost withdrawn) {
         retry(Failure.Kind.UNAVAILABLE, withdrawn.reason());
       } else if (!(response instanceof Expired)) {
@@ -169,7 +171,7 @@ final class HostedCalls {
     }
 
     private void lost(String reason) {
-      if (options.remembers() && !options.isIdempotent()) {
+      if (!options.mayRepeat()) {
         done.accept(Result.failed(Failure.Kind.OUTCOME_UNKNOWN, reason));
       } else {
         retry(Failure.Kind.OUTCOME_UNKNOWN, reason);

@@ -9,6 +9,7 @@ import io.kringle.calls.runtime.CallMessage.ServiceRefused;
 import io.kringle.calls.runtime.CallMessage.ServiceRequest;
 import io.kringle.calls.runtime.CallMessage.ServiceStopping;
 import io.kringle.common.Failure;
+import io.kringle.common.LostWork;
 import io.kringle.common.Result;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.NodeContext;
@@ -129,6 +130,8 @@ final class ServiceCalls {
 
     /** Whether a host was lost after it may have received the request. */
     private boolean isHostLost;
+
+    private int hostsLost;
 
     /** Whether the addressed member was known not to run when the call began. */
     private boolean wasAbsent;
@@ -277,6 +280,13 @@ final class ServiceCalls {
     /** Asks the owner again after a pause, so that no member has to hold the request. */
     private void awaitHost(NoHost absence) {
       noteDoubt(absence);
+      if (absence.isInDoubt() && LostWork.isSuspect(++hostsLost)) {
+        String reason =
+            "the call has lost two hosts while they handled it, and is not repeated, because it may"
+                + " be what ends them; the last: ";
+        done.accept(Result.failed(Failure.Kind.OUTCOME_UNKNOWN, reason + absence.reason()));
+        return;
+      }
       long pauseMillis = Math.max(MIN_PAUSE_MILLIS, Math.min(waited.toMillis(), MAX_PAUSE_MILLIS));
       Duration pause = Duration.ofMillis(pauseMillis);
       waited = waited.plus(pause);

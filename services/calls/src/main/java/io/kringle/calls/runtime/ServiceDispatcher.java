@@ -163,7 +163,15 @@ final class ServiceDispatcher {
       responder.fail(Failure.Kind.NOT_FOUND, "another node owns the member's id");
     } else if (inFlight.isStopping()) {
       responder.reply(stopping(stack, delivery.key()));
-    } else if (service != null) {
+    } else if (service != null
+        && (request.isForMember()
+            || !stack
+                .layer(Hosts.class)
+                .isRelieved(
+                    HostedName.Kind.SERVICE,
+                    request.service(),
+                    delivery.key(),
+                    nanos.getAsLong()))) {
       serve(stack, delivery, request, responder, service.forOwners(), service);
     } else if (request.isForMember() || request.service().startsWith(Names.INTERNAL)) {
       responder.fail(
@@ -317,7 +325,9 @@ final class ServiceDispatcher {
     }
   }
 
-  /** A request that a closed registration has returned unhandled goes to another host. */
+  /**
+   * A request that a closed registration has returned, or that its handler has lost, is repeated.
+   */
   private void runHere(IncomingCall call, Service service, Consumer<Result<ServiceResponse>> done) {
     String name = call.request().service();
     local.admit(
@@ -328,6 +338,13 @@ final class ServiceDispatcher {
             String reason = "the host of service '" + name + "' has stopped";
             call.answer()
                 .refuseWith(Failure.Kind.UNAVAILABLE, new CallMessage.NoHost(reason, false));
+          } else if (result instanceof Result.Failed<ServiceResponse> failed
+              && failed.failure().kind() == Failure.Kind.OUTCOME_UNKNOWN
+              && service.forOwners().mayRepeat()) {
+            call.answer()
+                .refuseWith(
+                    Failure.Kind.OUTCOME_UNKNOWN,
+                    new CallMessage.NoHost(failed.failure().message(), true));
           }
           done.accept(result);
         });

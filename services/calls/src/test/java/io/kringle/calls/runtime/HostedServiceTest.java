@@ -19,6 +19,7 @@ import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -297,8 +298,9 @@ final class HostedServiceTest {
   }
 
   @Test
-  void hostsAreListedUntilTheyGo() {
-    int client = addHost();
+  void hostsAreListedWithTheirVersionsUntilTheyGo() {
+    int client = joined(ring.add(Map.of("client", true, "application-version", "1.4.2")));
+    host(client, 1, plain -> plain);
     Registration onMember = host(1, 1, plain -> plain);
     ring.run(Duration.ofSeconds(1));
     HostedName listed = get(ring.node(0).members().hosts()).get(0);
@@ -307,7 +309,7 @@ final class HostedServiceTest {
         .containsExactlyInAnyOrder(ring.node(client).id(), ring.node(1).id());
     assertThat(listed.hosts())
         .extracting(HostedName.Host::version)
-        .containsOnly(ring.node(0).members().self().version());
+        .containsExactlyInAnyOrder("1.4.2", "unknown");
 
     onMember.close();
     ring.crash(client);

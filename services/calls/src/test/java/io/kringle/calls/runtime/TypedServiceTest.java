@@ -162,7 +162,9 @@ final class TypedServiceTest {
     join(caller.services().askId(owner.id(), "resize", "\"c\"".getBytes(UTF_8), HOW.timeout()));
     CallContext byId = calls.remove();
     assertThat(byId)
-        .isEqualTo(new CallContext(owner.id(), "", caller.id(), byId.timeLeft(), Headers.NONE));
+        .isEqualTo(
+            new CallContext(
+                owner.id(), "", caller.id(), byId.timeLeft(), Headers.NONE, byId.cancelled()));
     assertThat(byId.timeLeft()).isPositive().isLessThanOrEqualTo(HOW.timeout());
   }
 

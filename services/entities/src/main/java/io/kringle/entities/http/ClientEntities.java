@@ -7,6 +7,7 @@ import io.kringle.EntityEffect;
 import io.kringle.EntityType;
 import io.kringle.Registration;
 import io.kringle.UnfinishedException;
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;
@@ -52,13 +53,15 @@ final class ClientEntities {
         request,
         (join, concurrency) -> {
           WorkDispatcher.Worker worker = all.add(request, type, join);
+          // The tasks and messages of the effects count for the program's token.
+          var unused = request.charging(GatewayCallers.hosting(name), worker::ended);
           return new WorkStreams.Session(
               name,
               false,
               worker,
               request.context().settings().maxValueBytes(),
               () -> all.remove(name, worker),
-              JsonEffects::check);
+              effect -> JsonEffects.check(request.caller(), effect));
         });
   }
 

@@ -7,7 +7,6 @@ import static io.kringle.common.access.Role.READ;
 import static io.kringle.common.access.Role.WORK;
 import static io.kringle.http.model.Parameter.duration;
 import static io.kringle.http.model.Parameter.flag;
-import static io.kringle.http.model.Parameter.integer;
 import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.ProblemException.conflicting;
@@ -23,6 +22,7 @@ import io.kringle.EntityType;
 import io.kringle.entities.EntityListing;
 import io.kringle.http.model.ServiceErrorJson;
 import io.kringle.http.route.Body;
+import io.kringle.http.route.IdempotencyKey;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
@@ -54,7 +54,7 @@ public final class EntityRoutes implements RouteProvider {
         post("callEntity", EntityPaths.ENTITY, PUBLISH, "sends a command to an [entity](#entities)")
             .parameters(flag("tell"), duration("timeout"))
             .statuses(200, 204, 404, 413, 415, 422, 429, 502)
-            .messageHeaders(text("Idempotency-Key"))
+            .messageHeaders(IdempotencyKey.HEADER)
             .accepts(Body.BYTES)
             .returns(Body.BYTES, 200)
             .returns(Body.problem(ServiceErrorJson.class), 422)
@@ -90,7 +90,7 @@ public final class EntityRoutes implements RouteProvider {
                 EntityPaths.COMMANDS,
                 WORK,
                 "[hosts](#hosting-entities) a type of durable entity")
-            .parameters(integer("concurrency"), flag("confirm"))
+            .parameters(WorkStreams.parameters())
             .statuses(200, 409, 429)
             .events(
                 WorkStreams.GAUGE, WorkStreams.events("command", EntityJson.EntityCommand.class))
@@ -125,7 +125,7 @@ public final class EntityRoutes implements RouteProvider {
 
   private static CallOptions options(Request request) {
     CallOptions timeout = CallOptions.timeout(request.timeout()).headers(request.messageHeaders());
-    return request.header("Idempotency-Key").map(timeout::idempotencyKey).orElse(timeout);
+    return IdempotencyKey.text(request).map(timeout::idempotencyKey).orElse(timeout);
   }
 
   private static CompletionStage<Response> backlog(Request request, String type, String key) {

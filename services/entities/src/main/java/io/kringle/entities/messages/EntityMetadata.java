@@ -2,11 +2,14 @@ package io.kringle.entities.messages;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.common.access.Grant;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Outcome;
+import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * All that a durable entity stores beside its state, such as timers and outgoing messages. Times
@@ -125,13 +128,22 @@ public record EntityMetadata(
    * @param id random and positive
    * @param headers the id of its {@link SharedHeaders}; 0 if the command is complete
    */
-  public record Outgoing(long id, long time, Receiver to, Bytes command, long headers) {
+  public record Outgoing(
+      long id, long time, Receiver to, Bytes command, long headers, @Added Optional<String> payer) {
     public Outgoing {
       Ranges.number("a time", time);
+      payer.ifPresent(Grant::checkLabel);
+    }
+
+    public Outgoing(long id, long time, Receiver to, Bytes command, long headers) {
+      this(id, time, to, command, headers, Optional.empty());
     }
 
     public int bytes() {
-      return ELEMENT_BYTES + to.bytes() + command.size();
+      return ELEMENT_BYTES
+          + to.bytes()
+          + command.size()
+          + payer.map(label -> Bytes.utf8(label).size()).orElse(0);
     }
   }
 

@@ -4,11 +4,14 @@ import io.kringle.EntityEffect;
 import io.kringle.EntityType;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.common.Ranges;
+import io.kringle.common.access.Grant;
 import io.kringle.entities.messages.EntityMessage.Failed;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Invoke;
 import io.kringle.node.spi.Envelope;
+import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import io.kringle.spi.MediaType;
 import java.util.List;
@@ -117,10 +120,21 @@ public sealed interface HostingMessage extends Message {
   }
 
   /** A message to another entity, a queue or a topic. */
-  record Send(Receiver to, Bytes command) {
+  record Send(Receiver to, Bytes command, @Added Optional<String> payer) {
     public Send {
       Ranges.atMost(
           "the size of a message", EntityType.MAX_VALUE_BYTES, Envelope.payloadSize(command));
+      payer.ifPresent(Grant::checkLabel);
+    }
+
+    public Send(Receiver to, Bytes command) {
+      this(to, command, Optional.empty());
+    }
+
+    /** Returns a copy whose task or message counts for the token with this {@link Grant#label}. */
+    public Send chargedTo(String token) {
+      boolean isFree = to instanceof EntityId || token.equals(FairShare.ANONYMOUS);
+      return new Send(to, command, isFree ? Optional.empty() : Optional.of(token));
     }
   }
 

@@ -99,7 +99,7 @@ final class Draft {
     Map<Long, Integer> references = new HashMap<>();
     long ofMessages = headers.idOf(transition.headers().messages());
     for (Send send : transition.messages()) {
-      growth += new Outgoing(0, 0, send.to(), send.command(), ofMessages).bytes();
+      growth += new Outgoing(0, 0, send.to(), send.command(), ofMessages, send.payer()).bytes();
       references.merge(ofMessages, 1, Integer::sum);
     }
     Set<String> replaced = new HashSet<>();
@@ -137,7 +137,9 @@ final class Draft {
     }
     long ofMessages = headers.idOf(transition.headers().messages());
     for (Send send : transition.messages()) {
-      add(new Outgoing(nextId++, clock.getAsLong(), send.to(), send.command(), ofMessages));
+      add(
+          new Outgoing(
+              nextId++, clock.getAsLong(), send.to(), send.command(), ofMessages, send.payer()));
     }
     long ofTimers = headers.idOf(transition.headers().timers());
     for (TimerChange change : transition.timers()) {

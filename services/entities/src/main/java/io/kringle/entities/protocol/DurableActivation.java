@@ -237,22 +237,30 @@ final class DurableActivation extends Activation {
     batchBegan = millis();
     long offset = clockOffset;
     long firstId = host.world().random().nextLong(1, Ranges.MAX_NUMBER);
+    LostCommands.Batch losses = host.losses().begin(entity);
     Function<Evaluator, EntityBatch.Output> batch =
-        handler -> new EntityBatch(entity, handler, before, offset, firstId).run(input);
+        handler ->
+            new EntityBatch(entity, losses.guard(handler), before, offset, firstId).run(input);
+
     HostedType type = host.types().find(entity.type()).orElse(null);
-    if (type instanceof HostedType.Durable local) {
+    if (type instanceof HostedType.Durable local
+        && !host.hosts()
+            .isRelieved(HostedName.Kind.ENTITY, entity.type(), position, host.world().now())) {
       contentType = local.contentType();
-      Consumer<Result<EntityBatch.Output>> done = then(output -> commit(input, output));
-      new WatchedRun<>(host, local, entity.key(), batch, () -> phase != Phase.ENDED, done).start();
-    } else if (type != null) {
+      Consumer<Result<EntityBatch.Output>> done =
+          unlessLost(losses, then(output -> commit(input, output)));
+      new WatchedRun<>(host, local, entity, batch, () -> phase != Phase.ENDED, done).start();
+    } else if (type instanceof HostedType.Actors) {
       end(HostContext.notDurable(entity));
     } else {
       RemoteBatch remote = new RemoteBatch(host, entity, before.state(), batch);
-      remote.collect().ifPresentOrElse(output -> commit(input, output), () -> ask(remote, input));
+      remote
+          .collect()
+          .ifPresentOrElse(output -> commit(input, output), () -> ask(remote, input, losses));
     }
   }
 
-  private void ask(RemoteBatch batch, EntityBatch.Input input) {
+  private void ask(RemoteBatch batch, EntityBatch.Input input, LostCommands.Batch losses) {
     Hosts.Host remote = host.hostOf(entity, position).orElse(null);
     if (remote == null) {
       withoutHost(batch, input);
@@ -260,11 +268,13 @@ final class DurableActivation extends Activation {
       end(HostContext.notDurable(entity));
     } else {
       Consumer<Result<RemoteBatch.Completed>> done =
-          then(
-              completed -> {
-                contentType = completed.contentType();
-                commit(input, completed.output());
-              });
+          unlessLost(
+              losses,
+              then(
+                  completed -> {
+                    contentType = completed.contentType();
+                    commit(input, completed.output());
+                  }));
       batch.evaluate(
           remote,
           result -> {
@@ -273,6 +283,22 @@ final class DurableActivation extends Activation {
             }
           });
     }
+  }
+
+  /** Repeats a batch whose host was lost. Nothing of it was committed. */
+  private <T> Consumer<Result<T>> unlessLost(LostCommands.Batch losses, Consumer<Result<T>> next) {
+    return result -> {
+      if (result.hasFailed(Failure.Kind.OUTCOME_UNKNOWN)) {
+        losses.lost();
+        long spread = host.world().random().nextLong(LostCommands.MAX_SPREAD.toMillis());
+        host.world().after(RETRY_DELAY.plusMillis(spread), this::resume);
+      } else {
+        if (result.isOk()) {
+          losses.evaluated();
+        }
+        next.accept(result);
+      }
+    };
   }
 
   /** Retries the batch after a delay, or returns false after the maximum number of attempts. */

@@ -73,7 +73,16 @@ public final class EntitiesLayer implements Layer {
     EntityRecords records = new EntityRecords(context.records(), context.codec());
     HostContext shared =
         new HostContext(
-            context.world(), routing, records, table, warnings, registry, hosts, sinks, inStep);
+            context.world(),
+            routing,
+            records,
+            table,
+            warnings,
+            new LostCommands(context.world()),
+            registry,
+            hosts,
+            sinks,
+            inStep);
     Maintenance maintenance = new Maintenance(shared);
     serve(maintenance);
     EntityHost local = new EntityHost(context.ring(), shared, maintenance, context.slowLog());

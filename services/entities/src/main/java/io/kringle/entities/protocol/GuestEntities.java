@@ -69,7 +69,7 @@ final class GuestEntities {
     new WatchedRun<>(
             node,
             type,
-            request.entity().key(),
+            request.entity(),
             handler -> new Evaluated(results(request, handler), type.contentType()),
             () -> true,
             result -> {

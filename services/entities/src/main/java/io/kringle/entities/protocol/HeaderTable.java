@@ -82,7 +82,8 @@ final class HeaderTable {
         message.time(),
         message.to(),
         complete(message.command(), message.headers()),
-        0);
+        0,
+        message.payer());
   }
 
   /**

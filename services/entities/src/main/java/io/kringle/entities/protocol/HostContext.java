@@ -24,6 +24,7 @@ record HostContext(
     EntityRecords records,
     ActivationTable table,
     StuckEntities warnings,
+    LostCommands losses,
     TypeRegistry types,
     Hosts hosts,
     Sinks sinks,

@@ -1,6 +1,7 @@
 package io.kringle.entities.protocol;
 
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Acknowledged;
@@ -150,6 +151,7 @@ final class Outbox {
             new OutboxPosition(
                 entity.position(), readIn, messages.stream().map(Outgoing::id).toList()),
             message.command(),
+            message.payer().orElse(FairShare.ANONYMOUS),
             failure -> {
               if (failure.isEmpty() && messages.size() > 1) {
                 push(receiver, readIn, messages.subList(1, messages.size()), message.id());

@@ -71,10 +71,13 @@ final class RemoteBatch {
 
   /** Returns the result of the work before the first command that needs the handler. */
   EntityBatch.Output withoutHost() {
-    return batch.apply(new Replaying(List.of(), Grant.NOTHING));
+    return batch.apply(new Replaying(List.of(), Grant.NOTHING, false));
   }
 
-  /** {@code done} runs once, in a later step. After {@code UNAVAILABLE}, a retry may succeed. */
+  /**
+   * {@code done} runs once, in a later step. After {@code UNAVAILABLE}, a retry may succeed. {@code
+   * OUTCOME_UNKNOWN} means that the host was lost.
+   */
   void evaluate(Hosts.Host host, Consumer<Result<Completed>> done) {
     host.ask(
         new Evaluate(entity, before, commands),
@@ -84,7 +87,7 @@ final class RemoteBatch {
                 result.hasFailed(Failure.Kind.NO_SERVICE)
                     ? Result.failed(Failure.Kind.UNAVAILABLE, "its host is stopping")
                     : result.then(response -> replay(host, response))),
-        reason -> done.accept(Result.failed(Failure.Kind.UNAVAILABLE, reason)));
+        reason -> done.accept(Result.failed(Failure.Kind.OUTCOME_UNKNOWN, reason)));
   }
 
   private Result<Completed> replay(Hosts.Host host, Message response) {
@@ -94,7 +97,8 @@ final class RemoteBatch {
       return Result.failed(
           Failure.Kind.REFUSED, "host " + host.peer() + " sent an invalid response");
     }
-    EntityBatch.Output output = batch.apply(new Replaying(evaluated.results(), host.grant()));
+    EntityBatch.Output output =
+        batch.apply(new Replaying(evaluated.results(), host.grant(), host.peer().isClient()));
     return Result.ok(new Completed(output, evaluated.contentType()));
   }
 
@@ -130,12 +134,17 @@ final class RemoteBatch {
   private final class Replaying extends Pass {
     private final List<Evaluation> results;
     private final Grant grant;
+
+    /** Only a member is believed when it names the token for which it acts. */
+    private final boolean isOfClient;
+
     private int next;
 
     /** The state to which the host has applied the next command. */
     private Optional<Bytes> assumed = before;
 
-    Replaying(List<Evaluation> results, Grant grant) {
+    Replaying(List<Evaluation> results, Grant grant, boolean isOfClient) {
+      this.isOfClient = isOfClient;
       this.results = results;
       this.grant = grant;
     }
@@ -172,7 +181,9 @@ final class RemoteBatch {
               assumed,
               effect.isDeleted(),
               response,
-              effect.messages(),
+              isOfClient
+                  ? effect.messages().stream().map(send -> send.chargedTo(grant.label())).toList()
+                  : effect.messages(),
               effect.timers(),
               effect.headers()));
     }

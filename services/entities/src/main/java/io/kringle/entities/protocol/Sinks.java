@@ -16,5 +16,10 @@ public interface Sinks {
    * @param done runs at most once, in a later step; it gets the failure, if any, which is {@code
    *     UNAVAILABLE} if it may pass by itself
    */
-  void send(Receiver to, OutboxPosition position, Bytes payload, Consumer<Optional<Failure>> done);
+  void send(
+      Receiver to,
+      OutboxPosition position,
+      Bytes payload,
+      String payer,
+      Consumer<Optional<Failure>> done);
 }

@@ -1,11 +1,15 @@
 package io.kringle.entities.protocol;
 
+import io.kringle.HostedName;
 import io.kringle.UnfinishedException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.HandlerProgress;
 import io.kringle.common.Result;
+import io.kringle.entities.messages.EntityId;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Handlers;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -18,17 +22,23 @@ import java.util.stream.Stream;
  *
  * @param isWanted is asked before a repetition
  * @param done runs at most once, in a step. It gets {@code UNAVAILABLE} if the work itself has
- *     failed, for example for lack of memory
+ *     failed, for example for lack of memory, and {@code OUTCOME_UNKNOWN} if a program that had a
+ *     command was lost
  */
 record WatchedRun<T>(
     HostContext host,
     HostedType.Durable type,
-    String key,
+    EntityId entity,
     Function<Evaluator, T> work,
     BooleanSupplier isWanted,
     Consumer<Result<T>> done) {
   void start() {
+    progress().begun(host.world().now(), Duration.ZERO);
     start(List.of());
+  }
+
+  private HandlerProgress progress() {
+    return host.hosts().progress(HostedName.Kind.ENTITY, entity.type());
   }
 
   private void start(List<Bytes> overdue) {
@@ -48,6 +58,9 @@ record WatchedRun<T>(
                 .accept(
                     () -> {
                       if (limit.stop()) {
+                        if (result.isOk() && overdue.isEmpty()) {
+                          progress().finished();
+                        }
                         done.accept(result);
                       }
                     });
@@ -55,7 +68,7 @@ record WatchedRun<T>(
     type.execute(
         () ->
             Handlers.call(
-                () -> finish.accept(run(new WatchedHandler(type, key, watch, overdue))),
+                () -> finish.accept(run(new WatchedHandler(type, entity.key(), watch, overdue))),
                 thrown -> finish.accept(failed(thrown))));
   }
 
@@ -63,7 +76,9 @@ record WatchedRun<T>(
     try {
       return Result.ok(work.apply(handler));
     } catch (UnfinishedException gone) {
-      return failed(gone);
+      return gone.hasStarted()
+          ? Result.failed(Failure.Kind.OUTCOME_UNKNOWN, ApiFailures.reason(gone))
+          : failed(gone);
     }
   }
 

@@ -6,7 +6,9 @@ import io.kringle.Headers;
 import io.kringle.UnfinishedException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Failed;
 import io.kringle.entities.messages.EntityMessage.Handled;
@@ -19,6 +21,7 @@ import io.kringle.entities.protocol.CallWatch;
 import io.kringle.entities.protocol.HostedType;
 import io.kringle.entities.protocol.HostedType.Transition;
 import io.kringle.node.spi.Envelope;
+import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
@@ -36,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Calls the function of a {@link DurableEntity} with serialized values. Thread-safe. */
@@ -51,6 +55,8 @@ final class DurableType<S, C, R> implements HostedType.Durable {
   private final Executor executor;
   private final LongSupplier clock;
   private final BiConsumer<String, Throwable> log;
+  private final Handlers handlers;
+  private final Supplier<String> payer;
   private final Tracing tracing;
   private final String name;
 
@@ -64,6 +70,8 @@ final class DurableType<S, C, R> implements HostedType.Durable {
     this.handler = definition.handler();
     this.types = node.payloadTypes();
     this.executor = executor;
+    handlers = node.handlers();
+    payer = () -> node.node().feature(GatewayCallers.class).tokenOf(GatewayCallers.hosting(name));
     this.clock = node.calls()::nanos;
     this.log = log;
     states = types.of(definition.stateClass());
@@ -102,6 +110,9 @@ final class DurableType<S, C, R> implements HostedType.Durable {
     } catch (UnfinishedException gone) {
       throw gone;
     } catch (Throwable thrown) {
+      if (handlers.isInterrupted()) {
+        throw UnfinishedException.notStarted("its host has stopped");
+      }
       Outcome outcome =
           EntityPayloads.outcome(thrown, types, bug -> log.accept(call.describe(), bug));
       return outcome instanceof Failed bug
@@ -153,7 +164,17 @@ final class DurableType<S, C, R> implements HostedType.Durable {
         effect.response().map(value -> EntityPayloads.limited("the reply", replies.write(value)));
     return Result.ok(
         new Transition(
-            next, effect.isDeleted(), new Handled(reply, ""), messages, timers, headers(effect)));
+            next,
+            effect.isDeleted(),
+            new Handled(reply, ""),
+            charged(messages),
+            timers,
+            headers(effect)));
+  }
+
+  private List<Send> charged(List<Send> messages) {
+    String token = messages.isEmpty() ? FairShare.ANONYMOUS : payer.get();
+    return messages.stream().map(send -> send.chargedTo(token)).toList();
   }
 
   private byte[] write(S state, Optional<Bytes> previous) {

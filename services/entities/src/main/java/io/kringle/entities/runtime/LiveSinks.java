@@ -5,12 +5,14 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.entities.messages.Receiver;
 import io.kringle.entities.protocol.Sinks;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Envelope;
 import io.kringle.node.spi.OutboxReceivers;
 import io.kringle.replication.OutboxPosition;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -18,12 +20,19 @@ import java.util.function.Consumer;
 record LiveSinks(Kringle node, Consumer<Runnable> inStep) implements Sinks {
   @Override
   public void send(
-      Receiver to, OutboxPosition position, Bytes payload, Consumer<Optional<Failure>> done) {
+      Receiver to,
+      OutboxPosition position,
+      Bytes payload,
+      String payer,
+      Consumer<Optional<Failure>> done) {
     Consumer<Optional<Failure>> later = failure -> inStep.accept(() -> done.accept(failure));
     try {
       var unused =
-          start(to, position, Envelope.open(payload))
-              .onLoop()
+          node.feature(GatewayCallers.class)
+              .run(
+                  payer,
+                  List.of(resource(to)),
+                  () -> start(to, position, Envelope.open(payload)).onLoop())
               .whenComplete(
                   (sent, thrown) ->
                       later.accept(Optional.ofNullable(thrown).map(LiveSinks::failure)));
@@ -40,6 +49,12 @@ record LiveSinks(Kringle node, Consumer<Runnable> inStep) implements Sinks {
         : node.feature(OutboxReceivers.Topics.class)
             .publish(
                 ((Receiver.ToTopic) to).name(), position, message.payload(), message.headers());
+  }
+
+  private static String resource(Receiver to) {
+    return to instanceof Receiver.ToQueue queue
+        ? "queues/" + queue.name()
+        : GatewayCallers.topic(((Receiver.ToTopic) to).name());
   }
 
   private static Failure failure(Throwable thrown) {

@@ -7,13 +7,16 @@ import static io.kringle.http.route.ProblemException.badRequest;
 import io.kringle.DetachedLease;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
+import io.kringle.common.RequestKey;
 import io.kringle.http.model.Parameter;
+import io.kringle.http.route.IdempotencyKey;
 import io.kringle.http.route.PercentEncoding;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
 import io.kringle.http.route.StreamSlots;
 import io.kringle.http.server.Response;
+import io.kringle.leases.KeyedAcquisitions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +36,8 @@ final class Acquisition {
     KringleFuture<DetachedLease> acquire(String holder, Duration ttl, Duration wait);
   }
 
-  static CompletionStage<Response> serve(Request request, Source source) {
+  static CompletionStage<Response> serve(
+      Request request, String name, boolean isPool, Source source) {
     Duration ttl =
         request
             .query()
@@ -42,12 +46,20 @@ final class Acquisition {
     Duration wait =
         request.query().duration("wait", Duration.ZERO, LeaseJson.MAX_WAIT).orElse(Duration.ZERO);
     String holder = request.query().text("holder").orElse(request.from().getHostAddress());
+    Optional<RequestKey> key = IdempotencyKey.of(request, new byte[0]);
     Optional<StreamSlots.Slot> slot =
         wait.isZero()
             ? Optional.empty()
             : Optional.of(request.context().slots().takeForWaiting(request.caller()));
     CompletableFuture<DetachedLease> pending =
-        source.acquire(holder, ttl, wait).toCompletableFuture();
+        key.map(
+                once ->
+                    request
+                        .node()
+                        .feature(KeyedAcquisitions.class)
+                        .acquire(name, isPool, holder, ttl, wait, once))
+            .orElseGet(() -> source.acquire(holder, ttl, wait))
+            .toCompletableFuture();
     slot.ifPresent(taken -> taken.onShutdown(() -> pending.cancel(false)));
     return whileConnected(request, pending)
         .whenComplete((lease, failure) -> slot.ifPresent(StreamSlots.Slot::release))
@@ -64,7 +76,8 @@ final class Acquisition {
         .after(pending)
         .thenApply(
             lease -> {
-              if (disconnected.isDone()) {
+              // With an idempotency key, the client may have got the lease through another node.
+              if (disconnected.isDone() && IdempotencyKey.text(request).isEmpty()) {
                 var unusedRelease = request.node().leases().release(lease.name(), lease.token());
                 throw new CancellationException();
               }

@@ -13,12 +13,16 @@ import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 
 import io.kringle.DetachedLease;
+import io.kringle.KringleException;
 import io.kringle.KringleLeases;
 import io.kringle.LeaseStatus;
 import io.kringle.Names;
 import io.kringle.http.route.Body;
+import io.kringle.http.route.IdempotencyKey;
 import io.kringle.http.route.Parameters;
+import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
+import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
@@ -48,11 +52,13 @@ public final class LeaseRoutes implements RouteProvider {
             .returns(LeaseJson.LeasePage.class)
             .to(LeaseRoutes::list),
         get("getLease", LeasePaths.LEASE, MONITOR, "returns the holder of a lease")
+            .or(WORK)
             .statuses(200, 404)
             .returns(LeaseStatus.class)
             .to(LeaseRoutes::show),
         post("acquireLease", LeasePaths.LEASE, WORK, "acquires a lease")
             .parameters(Acquisition.PARAMETERS)
+            .headers(IdempotencyKey.HEADER)
             .statuses(201, 409)
             .longRunning()
             .returns(Body.json(DetachedLease.class), 201)
@@ -60,12 +66,14 @@ public final class LeaseRoutes implements RouteProvider {
             .to(LeaseRoutes::acquire),
         post("renewLease", LeasePaths.RENEW, WORK, "renews a lease")
             .parameters(text("ring"))
+            .headers(IdempotencyKey.HEADER)
             .statuses(200, 409)
             .variables(integer("fence"))
             .returns(DetachedLease.class)
             .to(LeaseRoutes::renew),
         delete("releaseLease", LeasePaths.LEASE_BY_TOKEN, WORK, "releases a lease")
             .parameters(text("ring"))
+            .headers(IdempotencyKey.HEADER)
             .statuses(204, 409)
             .variables(integer("fence"))
             .to(LeaseRoutes::release),
@@ -98,6 +106,8 @@ public final class LeaseRoutes implements RouteProvider {
   private static CompletionStage<Response> acquire(Request request, String name) {
     return Acquisition.serve(
         request,
+        name,
+        false,
         (holder, ttl, wait) -> request.node().leases().acquireDetached(name, holder, ttl, wait));
   }
 
@@ -114,11 +124,23 @@ public final class LeaseRoutes implements RouteProvider {
   private static CompletionStage<Response> release(Request request, String name, String fence) {
     KringleLeases leases = request.node().leases();
     return noContent(
-        request
-            .query()
-            .text("ring")
-            .map(ring -> leases.release(name, token(fence), ring))
-            .orElseGet(() -> leases.release(name, token(fence))));
+            request
+                .query()
+                .text("ring")
+                .map(ring -> leases.release(name, token(fence), ring))
+                .orElseGet(() -> leases.release(name, token(fence))))
+        .exceptionally(
+            thrown ->
+                isRepeatedRelease(request, thrown) ? Response.of(204) : Responses.failure(thrown));
+  }
+
+  /**
+   * A token is never used again, so the request has its effect whichever copy has ended the lease.
+   */
+  private static boolean isRepeatedRelease(Request request, Throwable thrown) {
+    return IdempotencyKey.text(request).isPresent()
+        && ProblemException.unwrap(thrown) instanceof KringleException failure
+        && failure.kind() == KringleException.Kind.NOT_HELD;
   }
 
   private static long token(String fence) {

@@ -17,6 +17,7 @@ import io.kringle.DetachedLease;
 import io.kringle.KringlePool;
 import io.kringle.PoolStatus;
 import io.kringle.http.route.Body;
+import io.kringle.http.route.IdempotencyKey;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
@@ -53,13 +54,14 @@ public final class PoolRoutes implements RouteProvider {
             .to(PoolRoutes::show),
         post("acquireFromPool", LeasePaths.POOL, WORK, "leases any free resource of a pool")
             .parameters(Acquisition.PARAMETERS)
+            .headers(IdempotencyKey.HEADER)
             .statuses(201, 409)
             .longRunning()
             .returns(Body.json(DetachedLease.class), 201)
             .responseHeaders("Location")
             .to(
                 (request, name) ->
-                    Acquisition.serve(request, pool(request, name)::acquireDetached)),
+                    Acquisition.serve(request, name, true, pool(request, name)::acquireDetached)),
         put("addPoolResource", LeasePaths.RESOURCE, ADMIN, "adds a leasable resource to a pool")
             .statuses(204)
             .to((request, name, resource) -> noContent(pool(request, name).add(resource))),

@@ -6,6 +6,7 @@ import io.kringle.common.Ranges;
 import io.kringle.common.access.Grant;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.VerifiedClient;
+import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -42,6 +43,8 @@ public sealed interface LeaseItem extends Message {
    * @param credential that of a client, as the leader that received the request has verified it
    * @param chargedTo the {@linkplain Grant#label label} of the access token that has asked for it
    * @param resource what was granted; empty while waiting
+   * @param isRepeated whether a second request with its idempotency key has taken it over. The
+   *     holder may then have learned of it through another node than the one that withdraws it
    */
   record StoredLease(
       long token,
@@ -51,6 +54,7 @@ public sealed interface LeaseItem extends Message {
       Optional<String> resource,
       long grantedAt,
       boolean isRevoked,
+      @Added boolean isRepeated,
       UnknownFields unknown)
       implements LeaseItem {
     public StoredLease {
@@ -91,12 +95,25 @@ public sealed interface LeaseItem extends Message {
 
     public StoredLease granted(String what, long time) {
       return new StoredLease(
-          token, request, credential, chargedTo, Optional.of(what), time, isRevoked, unknown);
+          token,
+          request,
+          credential,
+          chargedTo,
+          Optional.of(what),
+          time,
+          isRevoked,
+          isRepeated,
+          unknown);
     }
 
     public StoredLease revoked() {
       return new StoredLease(
-          token, request, credential, chargedTo, resource, grantedAt, true, unknown);
+          token, request, credential, chargedTo, resource, grantedAt, true, isRepeated, unknown);
+    }
+
+    public StoredLease repeatedBy(LeaseMessage.Acquire next) {
+      return new StoredLease(
+          token, next, credential, chargedTo, resource, grantedAt, isRevoked, true, unknown);
     }
   }
 

@@ -3,11 +3,13 @@ package io.kringle.leases.messages;
 import io.kringle.KringleLeases;
 import io.kringle.KringleSingletons;
 import io.kringle.common.Ranges;
+import io.kringle.common.RequestKey;
 import io.kringle.replication.LenientRequest;
 import io.kringle.replication.service.ChargedRequest;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.VerifiedClient;
+import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -37,13 +39,40 @@ public sealed interface LeaseMessage extends Message {
       String holder,
       Peer node,
       Optional<ClientProfile> profile,
-      Optional<Bid> bid)
+      Optional<Bid> bid,
+      @Added Optional<RequestKey> key)
       implements LeaseMessage, LeaderRequest<AcquireResponse>, ChargedRequest {
 
     public Acquire {
       LeaseFields.name("name", name);
       LeaseFields.name("holder", holder);
       LeaseFields.ttl(ttlMillis);
+    }
+
+    /** Creates a request without an idempotency key. */
+    public Acquire(
+        long id,
+        long session,
+        String name,
+        boolean isPool,
+        long ttlMillis,
+        boolean mayWait,
+        String holder,
+        Peer node,
+        Optional<ClientProfile> profile,
+        Optional<Bid> bid) {
+      this(
+          id,
+          session,
+          name,
+          isPool,
+          ttlMillis,
+          mayWait,
+          holder,
+          node,
+          profile,
+          bid,
+          Optional.empty());
     }
 
     public boolean isDetached() {

@@ -129,7 +129,8 @@ public final class LeaseClient {
             spec.detachedHolder().orElse(name),
             node.ring().self(),
             node.identities().own(),
-            spec.bid());
+            spec.bid(),
+            spec.key());
     long sentAt = world.clock();
     shards.callWhile(
         LeaseShards.ALL.collection(lease.shard),

@@ -1,6 +1,7 @@
 package io.kringle.leases.protocol;
 
 import io.kringle.common.Invariant;
+import io.kringle.common.RequestKey;
 import io.kringle.leases.messages.LeaseItem.StoredLease;
 import io.kringle.leases.messages.LeaseMessage.Acquire;
 import io.kringle.leases.messages.LeaseMessage.Bid;
@@ -11,6 +12,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Tracks who holds and who waits for one lease, or for the resources of one pool. A plain lease is
@@ -38,6 +40,19 @@ final class LeaseLine {
     if (kind == Kind.LEASE) {
       add(name);
     }
+  }
+
+  /** Returns the holder or waiter whose request has this idempotency key. */
+  Optional<StoredLease> withKey(RequestKey key) {
+    return Stream.concat(holders.values().stream(), waiters.values().stream())
+        .filter(
+            lease ->
+                lease
+                    .request()
+                    .key()
+                    .filter(own -> own.high() == key.high() && own.low() == key.low())
+                    .isPresent())
+        .findFirst();
   }
 
   void add(String resource) {

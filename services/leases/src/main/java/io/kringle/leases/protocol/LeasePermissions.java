@@ -29,11 +29,15 @@ public final class LeasePermissions {
             LeaseMessage.ReleaseDetached.class, release -> require(release.name(), WORK))
         .allowFromClients(LeaseMessage.Revoke.class, revoke -> require(revoke.name(), ADMIN))
         .allowFromClients(LeaseMessage.ChangePool.class, change -> require(change.pool(), ADMIN))
-        .allowFromClients(
-            LeaseMessage.ListNames.class,
-            list -> ANY_SHARD.and(Requirement.name(list.prefix(), MONITOR)))
+        .allowFromClients(LeaseMessage.ListNames.class, list -> ANY_SHARD.and(toList(list)))
         .allowFromClients(LeaseMessage.ListResources.class, list -> require(list.pool(), MONITOR))
         .allowFromClients(LeaseMessage.ListSlots.class, list -> require(list.singleton(), MONITOR));
+  }
+
+  /** The status of one lease is a listing of one row, which those who may hold it can read. */
+  private static Requirement toList(LeaseMessage.ListNames list) {
+    Requirement monitor = Requirement.name(list.prefix(), MONITOR);
+    return list.limit() == 1 ? monitor.or(Requirement.name(list.prefix(), WORK)) : monitor;
   }
 
   private static Requirement require(String name, Role role) {

@@ -2,6 +2,7 @@ package io.kringle.leases.protocol;
 
 import io.kringle.DurationText;
 import io.kringle.KringleLeases;
+import io.kringle.common.RequestKey;
 import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.messages.LeaseMessage.Bid;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param maxWait zero to give up if nothing is free
  * @param detachedHolder the holder's name, if the holder renews the lease itself
  * @param bid present if the name is that of a singleton
+ * @param key the idempotency key of a detached lease
  */
 public record LeaseSpec(
     String name,
@@ -20,7 +22,8 @@ public record LeaseSpec(
     Duration ttl,
     Duration maxWait,
     Optional<String> detachedHolder,
-    Optional<Bid> bid) {
+    Optional<Bid> bid,
+    Optional<RequestKey> key) {
 
   public LeaseSpec {
     LeaseFields.name("name", name);
@@ -45,7 +48,7 @@ public record LeaseSpec(
       Duration ttl,
       Duration maxWait,
       Optional<String> detachedHolder) {
-    this(name, isPool, ttl, maxWait, detachedHolder, Optional.empty());
+    this(name, isPool, ttl, maxWait, detachedHolder, Optional.empty(), Optional.empty());
   }
 
   /** Returns the arguments from which a {@link SingletonCandidate} derives its bids. */
@@ -55,7 +58,12 @@ public record LeaseSpec(
   }
 
   LeaseSpec withBid(Bid newBid) {
-    return new LeaseSpec(name, isPool, ttl, maxWait, detachedHolder, Optional.of(newBid));
+    return new LeaseSpec(name, isPool, ttl, maxWait, detachedHolder, Optional.of(newBid), key);
+  }
+
+  /** Returns a copy with an idempotency key, or without. */
+  public LeaseSpec withKey(Optional<RequestKey> newKey) {
+    return new LeaseSpec(name, isPool, ttl, maxWait, detachedHolder, bid, newKey);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.kringle.KringlePool;
 import io.kringle.Names;
 import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseItem.PoolResource;
 import io.kringle.leases.messages.LeaseItem.StoredLease;
@@ -104,6 +105,10 @@ final class ShardLeader implements ServiceState {
       return commit(confirm(known.get()), false);
     }
     LeaseLine line = table.line(request.name(), request.kind());
+    Optional<StoredLease> earlier = request.key().flatMap(line::withKey).filter(table::isRenewable);
+    if (earlier.isPresent()) {
+      return takeOver(earlier.get(), request);
+    }
     if (line.kind == Kind.POOL && line.resources.isEmpty()) {
       return Result.failed(
           Failure.Kind.REFUSED,
@@ -134,6 +139,7 @@ final class ShardLeader implements ServiceState {
             Optional.empty(),
             0,
             false,
+            false,
             UnknownFields.NONE);
     if (isFree && !table.counter().isRecovering()) {
       lease = lease.granted(line.freeFor(request).orElseThrow(), expiry.arcTime());
@@ -144,6 +150,18 @@ final class ShardLeader implements ServiceState {
     }
     // Singletons keep running when space is low. Their leases are bounded by nodes and slots.
     return commit(confirm(lease), request.bid().isEmpty());
+  }
+
+  /** Gives a lease or a place in line to the repetition of its request. */
+  private Result<AcquireResponse> takeOver(StoredLease earlier, Acquire request) {
+    if (!earlier.request().key().equals(request.key())
+        || !earlier.request().holder().equals(request.holder())) {
+      return Result.failed(Failure.Kind.INVALID, RequestKey.REUSED);
+    }
+    StoredLease lease = earlier.repeatedBy(request);
+    table.remove(earlier);
+    table.put(lease);
+    return commit(confirm(lease), false);
   }
 
   /**
@@ -203,6 +221,7 @@ final class ShardLeader implements ServiceState {
                 table
                     .leaseWithId(id)
                     .filter(lease -> lease.isOpenTo(request.client()))
+                    .filter(lease -> !(lease.isHeld() && lease.isRepeated()))
                     .ifPresent(this::remove));
     if (request.isInDoubt()) {
       table.put(table.withdrawn().plus(request.ids()));

@@ -3,6 +3,7 @@ package io.kringle.leases.runtime;
 import io.kringle.KringleLeases;
 import io.kringle.KringleSingletons;
 import io.kringle.common.settings.SettingsReader;
+import io.kringle.leases.KeyedAcquisitions;
 import io.kringle.leases.LeasesConfig;
 import io.kringle.leases.messages.LeaseWireNumbers;
 import io.kringle.leases.protocol.LeasePermissions;
@@ -42,7 +43,7 @@ public final class LeasesFeature implements Feature {
 
   @Override
   public List<Class<?>> onDemandApis() {
-    return List.of(KringleLeases.class, KringleSingletons.class);
+    return List.of(KringleLeases.class, KeyedAcquisitions.class, KringleSingletons.class);
   }
 
   @Override

@@ -10,7 +10,9 @@ import io.kringle.Lease;
 import io.kringle.LeaseStatus;
 import io.kringle.Names;
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
+import io.kringle.leases.KeyedAcquisitions;
 import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.Kind;
@@ -45,7 +47,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Implements {@link KringleLeases}, and carries this node's leases across its restarts. */
-final class LiveLeases implements KringleLeases, FeatureRuntime {
+final class LiveLeases implements KringleLeases, KeyedAcquisitions, FeatureRuntime {
 
   private static final String HANDLER = "a callback for the loss of a lease";
 
@@ -63,7 +65,13 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
 
   @Override
   public Map<Class<?>, Object> apis() {
-    return Map.of(KringleLeases.class, this, KringleSingletons.class, singletons);
+    return Map.of(
+        KringleLeases.class,
+        this,
+        KringleSingletons.class,
+        singletons,
+        KeyedAcquisitions.class,
+        this);
   }
 
   @Override
@@ -101,9 +109,25 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
 
   KringleFuture<DetachedLease> acquireDetached(
       String name, boolean isPool, String holder, Duration ttl, Duration wait) {
+    return acquireDetached(name, isPool, holder, ttl, wait, Optional.empty());
+  }
+
+  @Override
+  public KringleFuture<DetachedLease> acquire(
+      String name, boolean isPool, String holder, Duration ttl, Duration wait, RequestKey key) {
+    return acquireDetached(name, isPool, holder, ttl, wait, Optional.of(key));
+  }
+
+  private KringleFuture<DetachedLease> acquireDetached(
+      String name,
+      boolean isPool,
+      String holder,
+      Duration ttl,
+      Duration wait,
+      Optional<RequestKey> key) {
     return calls.validating(
         () -> {
-          LeaseSpec spec = new LeaseSpec(name, isPool, ttl, wait, Optional.of(holder));
+          LeaseSpec spec = new LeaseSpec(name, isPool, ttl, wait, Optional.of(holder)).withKey(key);
           return acquireAs(
               spec,
               (stack, local) ->

@@ -147,6 +147,7 @@ public final class Sagas implements Layer {
                         + "' are stuck: see 'saga list --state stuck', then 'saga retry' or 'saga"
                         + " skip'")
             .toList();
+    tasks.reportHandlers(report);
     report.actions(Finding.SAGA_STUCK, stuck, "saga list --state stuck");
   }
 

@@ -4,7 +4,6 @@ import static io.kringle.common.access.Role.PUBLISH;
 import static io.kringle.common.access.Role.READ;
 import static io.kringle.common.access.Role.WORK;
 import static io.kringle.http.model.Parameter.choice;
-import static io.kringle.http.model.Parameter.flag;
 import static io.kringle.http.model.Parameter.integer;
 import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
@@ -20,6 +19,7 @@ import static io.kringle.http.route.RouteBuilder.post;
 import static io.kringle.tasks.http.QueueRoutes.queue;
 
 import io.kringle.EnqueuedTask;
+import io.kringle.KringleFuture;
 import io.kringle.KringleQueue;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
@@ -29,11 +29,13 @@ import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
 import io.kringle.TaskStatus;
+import io.kringle.common.RequestKey;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.model.ProblemJson;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Body;
+import io.kringle.http.route.IdempotencyKey;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
@@ -44,6 +46,7 @@ import io.kringle.http.server.Response;
 import io.kringle.http.stream.QueuedEvent;
 import io.kringle.http.work.WorkDispatcher;
 import io.kringle.http.work.WorkStreams;
+import io.kringle.tasks.KeyedEnqueues;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -76,7 +79,7 @@ public final class TaskRoutes implements RouteProvider {
         post("enqueueTask", TaskPaths.TASKS, PUBLISH, "enqueues a [task](#tasks)")
             .parameters(TaskParameters.TASK)
             .statuses(200, 201, 413, 415)
-            .messageHeaders()
+            .messageHeaders(IdempotencyKey.HEADER)
             .accepts(Body.BYTES)
             .returns(Body.json(EnqueuedTask.class), 200, 201)
             .responseHeaders("Location")
@@ -84,7 +87,7 @@ public final class TaskRoutes implements RouteProvider {
         post("enqueueTasks", TaskPaths.BATCH, PUBLISH, "enqueues [many tasks](#tasks)")
             .parameters(TaskParameters.BATCH)
             .statuses(200, 413, 415)
-            .messageHeaders()
+            .messageHeaders(IdempotencyKey.HEADER)
             .accepts(TaskJson.Batch.class)
             .returns(TaskJson.Results.class)
             .to(TaskRoutes::enqueueAll),
@@ -99,7 +102,7 @@ public final class TaskRoutes implements RouteProvider {
             .statuses(204, 404, 409)
             .to(TaskRoutes::retry),
         get("workOnTasks", TaskPaths.WORK, WORK, "[runs](#working-on-tasks) the tasks of a queue")
-            .parameters(integer("concurrency"), flag("confirm"), text("needs"))
+            .parameters(WorkStreams.parameters(text("needs")))
             .statuses(200, 409)
             .events(WorkStreams.GAUGE, WorkStreams.events("task", WorkJson.Attempt.class))
             .to(TaskRoutes::work));
@@ -156,11 +159,25 @@ public final class TaskRoutes implements RouteProvider {
   private static CompletionStage<Response> enqueue(Request request, String name) {
     TaskOptions options = options(request);
     return request
-        .read(KringleQueue.MAX_TASK_BYTES, body -> queue(request, name).enqueue(body, options))
+        .read(
+            KringleQueue.MAX_TASK_BYTES,
+            body ->
+                IdempotencyKey.of(request, body)
+                    .map(
+                        key ->
+                            enqueueOnce(
+                                    request, name, List.of(new TaskRequest<>(body, options)), key)
+                                .get(0))
+                    .orElseGet(() -> queue(request, name).enqueue(body, options)))
         .thenApply(
             task ->
                 json(task.isNew() ? 201 : 200, task)
                     .header("Location", request.path() + "/" + task.id()));
+  }
+
+  private static List<KringleFuture<EnqueuedTask>> enqueueOnce(
+      Request request, String name, List<TaskRequest<byte[]>> tasks, RequestKey key) {
+    return request.node().feature(KeyedEnqueues.class).enqueueAll(name, tasks, key);
   }
 
   /** Enqueues in order. Each task has its own result; see {@link KringleQueue#enqueueAll}. */
@@ -176,14 +193,20 @@ public final class TaskRoutes implements RouteProvider {
           return request
               .context()
               .bodies()
-              .expand(request.caller(), copies, () -> enqueueParsed(request, name, tasks));
+              .expand(
+                  request.caller(),
+                  copies,
+                  () -> enqueueParsed(request, name, tasks, IdempotencyKey.of(request, body)));
         });
   }
 
   private static CompletionStage<Response> enqueueParsed(
-      Request request, String name, List<TaskRequest<byte[]>> tasks) {
+      Request request, String name, List<TaskRequest<byte[]>> tasks, Optional<RequestKey> key) {
     List<CompletableFuture<TaskJson.Result>> results =
-        queue(request, name).enqueueAll(tasks).stream()
+        key
+            .map(once -> enqueueOnce(request, name, tasks, once))
+            .orElseGet(() -> queue(request, name).enqueueAll(tasks))
+            .stream()
             .map(request::cancelOnDisconnect)
             .map(TaskRoutes::result)
             .toList();
@@ -325,6 +348,7 @@ public final class TaskRoutes implements RouteProvider {
             number -> QueuedEvent.lazy(number, "task", json, body),
             TaskOptions.MAX_DURATION,
             TaskOptions.MAX_DURATION,
+            task.timeout(),
             task::heartbeat);
     CompletableFuture<Optional<?>> outcome =
         new CompletableFuture<>() {

@@ -4,6 +4,7 @@ import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.replication.OutboxPosition;
+import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
@@ -30,9 +31,11 @@ public sealed interface TaskItem extends Message {
       long expires,
       String lastFailure,
       History history,
+      @Added int losses,
       UnknownFields unknown)
       implements TaskItem {
     public OpenTask {
+      TaskFields.attempts("losses", losses, 0);
       TaskFields.id(id);
       TaskFields.attempts("attempt", attempt, 0);
       Ranges.number("expires", expires);
@@ -42,7 +45,7 @@ public sealed interface TaskItem extends Message {
     public static OpenTask fresh(
         String position, TaskMessage.NewTask task, long expires, long enqueued) {
       return new OpenTask(
-          position, task, 0, expires, "", new History(enqueued, 0, ""), UnknownFields.NONE);
+          position, task, 0, expires, "", new History(enqueued, 0, ""), 0, UnknownFields.NONE);
     }
 
     /** Returns the size of the fields whose length the caller chooses. */
@@ -52,14 +55,22 @@ public sealed interface TaskItem extends Message {
           + unknown.bytes();
     }
 
-    public OpenTask failed(int attempts, String reason, History next) {
-      return new OpenTask(id, task, attempts, expires, reason, next, unknown);
+    public OpenTask failed(int attempts, String reason, History next, boolean isLost) {
+      return new OpenTask(
+          id,
+          task,
+          attempts,
+          expires,
+          reason,
+          next,
+          isLost ? Math.min(attempts, losses + 1) : 0,
+          unknown);
     }
 
     /** Returns a copy with no attempts and a new deadline. */
     public OpenTask reset(long now) {
       long late = task.expireAfter() == 0 ? 0 : now + task.expireAfter();
-      return new OpenTask(id, task, 0, late, lastFailure, history, unknown);
+      return new OpenTask(id, task, 0, late, lastFailure, history, 0, unknown);
     }
   }
 
@@ -222,6 +233,14 @@ public sealed interface TaskItem extends Message {
   /** Ends the reservation of a unique key whose outcome was evicted soon after it. */
   record KeyExpiry(long expires) implements TaskItem, Expiring {
     public KeyExpiry {
+      Ranges.number("expires", expires);
+    }
+  }
+
+  /** The result of the enqueue with an idempotency key, which outlives the task. */
+  record EnqueueReceipt(long fingerprint, TaskMessage.Accepted result, long expires)
+      implements TaskItem, Expiring {
+    public EnqueueReceipt {
       Ranges.number("expires", expires);
     }
   }

@@ -6,16 +6,20 @@ import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.common.RequestKey;
 import io.kringle.node.spi.Envelope;
 import io.kringle.replication.OutboxPosition;
 import io.kringle.replication.service.ChargedRequest;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.LeaderRequest;
+import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The requests that enqueue, run and inspect the tasks of a partition, and their responses. */
 public sealed interface TaskMessage extends Message {
@@ -42,7 +46,11 @@ public sealed interface TaskMessage extends Message {
    * @param positions those of the tasks that come from an outbox
    */
   record Enqueue(
-      String queue, long generation, List<NewTask> tasks, List<OutboxPosition.InBatch> positions)
+      String queue,
+      long generation,
+      List<NewTask> tasks,
+      List<OutboxPosition.InBatch> positions,
+      @Added Optional<List<KeyInBatch>> keys)
       implements TaskMessage, LeaderRequest<EnqueueResponse>, OfQueue {
     public Enqueue {
       Names.check(queue);
@@ -51,6 +59,23 @@ public sealed interface TaskMessage extends Message {
       tasks.forEach(task -> TaskFields.requestedStart(task.at()));
       tasks = Ranges.atMost("tasks", MAX_TASKS, tasks);
       positions = Ranges.atMost("positions", tasks.size(), positions);
+      Ranges.atMost("the number of keys", tasks.size(), keys.map(List::size).orElse(0));
+    }
+
+    /** Creates a request for tasks without idempotency keys. */
+    public Enqueue(
+        String queue,
+        long generation,
+        List<NewTask> tasks,
+        List<OutboxPosition.InBatch> positions) {
+      this(queue, generation, tasks, positions, Optional.empty());
+    }
+
+    /** Returns the idempotency keys by the index of their tasks. */
+    public Map<Integer, RequestKey> keysByIndex() {
+      Map<Integer, RequestKey> found = new TreeMap<>();
+      keys.ifPresent(all -> all.forEach(each -> found.put(each.index(), each.key())));
+      return found;
     }
 
     /** Creates a request for tasks that come from no outbox. */
@@ -58,6 +83,9 @@ public sealed interface TaskMessage extends Message {
       this(queue, generation, tasks, List.of());
     }
   }
+
+  /** The idempotency key of the task at an index of a request. */
+  record KeyInBatch(int index, RequestKey key) {}
 
   /** The response to {@link Enqueue}. */
   sealed interface EnqueueResponse extends Message {}
@@ -89,12 +117,25 @@ public sealed interface TaskMessage extends Message {
       long session,
       int slots,
       boolean waits,
-      List<Long> holding)
+      List<Long> holding,
+      @Added boolean isAvoided)
       implements TaskMessage, LeaderRequest<PollResponse>, OfQueue {
     public PollRequest {
       Names.check(queue);
       Ranges.within("slots", slots, 0, MAX_TASKS);
       holding = List.copyOf(holding);
+    }
+
+    /** Creates the poll of a worker that has not {@linkplain HandlerProgress stalled}. */
+    public PollRequest(
+        String queue,
+        Id node,
+        Optional<ClientProfile> profile,
+        long session,
+        int slots,
+        boolean waits,
+        List<Long> holding) {
+      this(queue, node, profile, session, slots, waits, holding, false);
     }
   }
 
@@ -258,6 +299,9 @@ public sealed interface TaskMessage extends Message {
   record Accepted(String id, boolean isNew) {
     /** Stands for a task that was not added, because its outbox position is stale. */
     public static final Accepted STALE = new Accepted("", false);
+
+    /** The task was not added, because its idempotency key belongs to another request. */
+    public static final Accepted KEY_USED = new Accepted("", true);
 
     public Accepted {
       TaskFields.id(id);

@@ -60,6 +60,8 @@ public final class TaskWireNumbers {
         .addCarried(417, QueueMessage.SetRetries.class)
         .addCarried(418, TaskItem.ScheduleBody.class)
         .addCarried(419, TaskItem.KeyExpiry.class)
-        .addCarried(420, TaskItem.SenderCursor.class);
+        .addCarried(420, TaskItem.SenderCursor.class)
+        .add(421, TaskMessage.KeyInBatch.class)
+        .addCarried(422, TaskItem.EnqueueReceipt.class);
   }
 }

@@ -14,6 +14,7 @@ import io.kringle.TaskStatus;
 import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
@@ -161,8 +162,9 @@ public final class Tasks implements Layer {
   public void enqueueAll(
       String queue,
       List<TaskRequest<Bytes>> tasks,
+      Optional<RequestKey> key,
       Consumer<Result<List<Result<EnqueuedTask>>>> done) {
-    producer.addAll(queue, tasks, done);
+    producer.addAll(queue, tasks, key, done);
   }
 
   /** Starts a worker that stops when the result is closed, within a step. */
@@ -328,6 +330,12 @@ public final class Tasks implements Layer {
   @Override
   public void health(HealthReport report) {
     QueueStats.health(leaders.map(QueueStats.Partition::of), report);
+    reportHandlers(report);
+  }
+
+  /** Adds the findings about workers, which also apply to isolated queues. */
+  public void reportHandlers(HealthReport report) {
+    leaders.loaded().forEach(leader -> leader.reportHandlers(report));
   }
 
   @Override

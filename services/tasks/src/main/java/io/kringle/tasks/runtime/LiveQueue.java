@@ -18,6 +18,7 @@ import io.kringle.TaskRequest;
 import io.kringle.TaskStatus;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
@@ -96,14 +97,20 @@ record LiveQueue<T>(
 
   @Override
   public List<KringleFuture<EnqueuedTask>> enqueueAll(List<TaskRequest<T>> requests) {
+    return enqueueAll(requests, Optional.empty());
+  }
+
+  List<KringleFuture<EnqueuedTask>> enqueueAll(
+      List<TaskRequest<T>> requests, Optional<RequestKey> key) {
     KringleFuture<List<Result<EnqueuedTask>>> results =
-        calls.validating(() -> enqueueBatch(requests));
+        calls.validating(() -> enqueueBatch(requests, key));
     return IntStream.range(0, requests.size())
         .mapToObj(index -> results.onLoop().thenApply(all -> valueOf(all.get(index))))
         .toList();
   }
 
-  private KringleFuture<List<Result<EnqueuedTask>>> enqueueBatch(List<TaskRequest<T>> requests) {
+  private KringleFuture<List<Result<EnqueuedTask>>> enqueueBatch(
+      List<TaskRequest<T>> requests, Optional<RequestKey> key) {
     if (requests.size() > MAX_BATCH_SIZE) {
       throw new IllegalArgumentException(
           "a batch may have at most " + MAX_BATCH_SIZE + " tasks, was " + requests.size());
@@ -132,7 +139,7 @@ record LiveQueue<T>(
                                   each.options().headers().withTraceContext(context), each.task()),
                               each.options()))
                   .toList();
-          return (tasks, done) -> tasks.enqueueAll(name, stored, done);
+          return (tasks, done) -> tasks.enqueueAll(name, stored, key, done);
         });
   }
 

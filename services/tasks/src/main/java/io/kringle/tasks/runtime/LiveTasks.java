@@ -1,12 +1,15 @@
 package io.kringle.tasks.runtime;
 
+import io.kringle.EnqueuedTask;
 import io.kringle.Headers;
 import io.kringle.KringleFuture;
 import io.kringle.KringleTasks;
 import io.kringle.MemberList;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
+import io.kringle.TaskRequest;
 import io.kringle.common.Bytes;
+import io.kringle.common.RequestKey;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -14,6 +17,7 @@ import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.OutboxReceivers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.OutboxPosition;
+import io.kringle.tasks.KeyedEnqueues;
 import io.kringle.tasks.QueueListing;
 import io.kringle.tasks.protocol.Tasks;
 import java.time.Duration;
@@ -29,7 +33,7 @@ import java.util.concurrent.CompletionStage;
 
 /** The application's entry point to the durable task queues on a running node. */
 final class LiveTasks extends WorkerRuntime
-    implements KringleTasks, QueueListing, OutboxReceivers.Queues {
+    implements KringleTasks, KeyedEnqueues, QueueListing, OutboxReceivers.Queues {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
 
   private final QueueMeters meters;
@@ -42,7 +46,14 @@ final class LiveTasks extends WorkerRuntime
   @Override
   public Map<Class<?>, Object> apis() {
     return Map.of(
-        KringleTasks.class, this, QueueListing.class, this, OutboxReceivers.Queues.class, this);
+        KringleTasks.class,
+        this,
+        KeyedEnqueues.class,
+        this,
+        QueueListing.class,
+        this,
+        OutboxReceivers.Queues.class,
+        this);
   }
 
   @Override
@@ -54,6 +65,12 @@ final class LiveTasks extends WorkerRuntime
   public KringleFuture<?> enqueue(
       String queue, OutboxPosition position, byte[] task, Headers headers) {
     return queue(queue, byte[].class).enqueue(position, Bytes.of(task), headers);
+  }
+
+  @Override
+  public List<KringleFuture<EnqueuedTask>> enqueueAll(
+      String queue, List<TaskRequest<byte[]>> tasks, RequestKey key) {
+    return queue(queue, byte[].class).enqueueAll(tasks, Optional.of(key));
   }
 
   @Override

@@ -274,8 +274,13 @@ final class LiveWorker implements Registration {
       }
     }
 
-    /** The interrupt or cancellation of a revoked attempt is no fault of the handler. */
+    /** Neither a revocation nor the stop of the node is a fault of the handler. */
     private TaskPerformer.Outcome failed(HandlerCall call, Throwable thrown) {
+      boolean isOfStop =
+          owner.isStopping() && (isRevoked() || ApiFailures.unfinished(thrown).isPresent());
+      if (isOfStop || node.handlers().isInterrupted()) {
+        return new TaskPerformer.Outcome.Returned();
+      }
       if (!isRevoked() && !isExplained(ApiFailures.cause(thrown))) {
         node.handlers().failed("a task of queue '" + queue + "'", call.describe(), thrown);
       }

@@ -8,6 +8,7 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.ring.Schema;
+import io.kringle.tasks.KeyedEnqueues;
 import io.kringle.tasks.QueueListing;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskWireNumbers;
@@ -40,7 +41,7 @@ public final class TasksFeature implements Feature {
 
   @Override
   public List<Class<?>> onDemandApis() {
-    return List.of(KringleTasks.class, QueueListing.class);
+    return List.of(KringleTasks.class, KeyedEnqueues.class, QueueListing.class);
   }
 
   @Override

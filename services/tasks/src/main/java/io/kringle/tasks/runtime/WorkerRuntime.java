@@ -60,6 +60,10 @@ public abstract class WorkerRuntime implements FeatureRuntime {
     return begun;
   }
 
+  boolean isStopping() {
+    return isStopping;
+  }
+
   /** Describes an attempt for its span and its log lines. */
   protected HandlerCall describe(TaskPerformer.Run run, Headers headers) {
     return HandlerCall.ofMessage(run.queue(), "", run.id(), run.attempt(), headers);

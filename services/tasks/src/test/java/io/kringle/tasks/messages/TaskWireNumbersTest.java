@@ -20,6 +20,7 @@ class TaskWireNumbersTest {
           TaskMessage.TaskInfo.class,
           ScheduleMessage.ScheduleInfo.class,
           QueueItem.Starts.class,
+          TaskMessage.KeyInBatch.class,
           TaskItem.History.class);
 
   @Test

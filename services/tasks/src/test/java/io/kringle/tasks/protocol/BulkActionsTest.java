@@ -79,7 +79,8 @@ class BulkActionsTest {
         IntStream.range(0, count)
             .mapToObj(i -> new TaskRequest<>(Bytes.utf8("" + i), options.apply(i)))
             .toList();
-    List<Result<EnqueuedTask>> results = call(done -> tasks().enqueueAll(QUEUE, all, done));
+    List<Result<EnqueuedTask>> results =
+        call(done -> tasks().enqueueAll(QUEUE, all, Optional.empty(), done));
     return results.stream().map(each -> ((Result.Ok<EnqueuedTask>) each).value()).toList();
   }
 

@@ -8,6 +8,7 @@ import io.kringle.TaskRequest;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +32,12 @@ class EnqueueAllTest {
           fixture.cluster.await(
               fixture
                   .node(0)
-                  .call(done -> fixture.node(0).tasks.enqueueAll(Cluster.QUEUE, sent, done)));
+                  .call(
+                      done ->
+                          fixture
+                              .node(0)
+                              .tasks
+                              .enqueueAll(Cluster.QUEUE, sent, Optional.empty(), done)));
       left =
           IntStream.range(0, sent.size())
               .filter(i -> !results.get(i).isOk())

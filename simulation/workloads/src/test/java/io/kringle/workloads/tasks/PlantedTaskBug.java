@@ -233,7 +233,8 @@ enum PlantedTaskBug {
                     ? new Item(
                         put.key(),
                         Bytes.of(
-                            codec.encode(task.failed(0, "nothing is known of it", task.history()))))
+                            codec.encode(
+                                task.failed(0, "nothing is known of it", task.history(), false))))
                     : put);
           }
           return super.change(collection, new Change(puts, change.removed()), done);

@@ -1,6 +1,7 @@
 package io.kringle.node.spi.hosts;
 
 import io.kringle.HostedName.Kind;
+import io.kringle.common.HandlerProgress;
 import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
 import io.kringle.node.spi.Layer;
@@ -41,6 +42,9 @@ public interface Hosts extends Layer {
     /** Returns the permissions of its token. */
     Grant grant();
 
+    /** Whether it has asked to be {@linkplain HandlerProgress#isAvoided avoided} for this name. */
+    boolean isAvoided();
+
     /**
      * Sends a request, which the host handles at most once. One of the callbacks runs once, in a
      * later step.
@@ -60,12 +64,24 @@ public interface Hosts extends Layer {
    */
   void serve(Kind kind, Supplier<SortedMap<String, Message>> offers, Handler handler);
 
+  /** Returns the progress of this node's handler for a name, which its feature keeps up to date. */
+  HandlerProgress progress(Kind kind, String name);
+
+  /** Whether this node's own handler is to be avoided, and another host can probably take a key. */
+  default boolean isRelieved(Kind kind, String name, Id key, long now) {
+    return progress(kind, name).isAvoided(now)
+        && choose(kind, name, key, List.of())
+            .map(host -> !host.isAvoided())
+            .orElseGet(() -> isSearching(kind, name));
+  }
+
   /** Tells the ring that this node has added or removed names. */
   void offersChanged();
 
   /**
-   * Returns the host of a key, by rendezvous hashing (Thaler, Ravishankar 1998). If none is known,
-   * it starts a search, and the caller should ask again shortly.
+   * Returns the host of a key, by rendezvous hashing (Thaler, Ravishankar 1998). An avoided host is
+   * chosen only if all are. If none is known, it starts a search, and the caller should ask again
+   * shortly.
    *
    * @param excluded the hosts to pass over
    */

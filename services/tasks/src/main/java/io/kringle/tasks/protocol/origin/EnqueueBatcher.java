@@ -3,6 +3,7 @@ package io.kringle.tasks.protocol.origin;
 import io.kringle.EnqueuedTask;
 import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.replication.OutboxPosition;
 import io.kringle.tasks.messages.TaskMessage;
@@ -14,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Batches new tasks bound for one queue partition. One request is in flight at a time, and tasks
@@ -62,6 +64,7 @@ final class EnqueueBatcher {
     }
     List<Pending> tasks = new ArrayList<>();
     List<OutboxPosition.InBatch> positions = new ArrayList<>();
+    List<TaskMessage.KeyInBatch> keys = new ArrayList<>();
     long bytes = 0;
     while (!waiting.isEmpty()
         && tasks.size() < TaskMessage.MAX_TASKS
@@ -71,12 +74,20 @@ final class EnqueueBatcher {
           .element()
           .position()
           .ifPresent(position -> positions.add(new OutboxPosition.InBatch(tasks.size(), position)));
+      waiting
+          .element()
+          .key()
+          .ifPresent(key -> keys.add(new TaskMessage.KeyInBatch(tasks.size(), key)));
       tasks.add(waiting.remove());
     }
     isInFlight = true;
     TaskMessage.Enqueue request =
         new TaskMessage.Enqueue(
-            queue, producer.generation(), tasks.stream().map(Pending::task).toList(), positions);
+            queue,
+            producer.generation(),
+            tasks.stream().map(Pending::task).toList(),
+            positions,
+            keys.isEmpty() ? Optional.empty() : Optional.of(keys));
 
     requests.request(queue, partition, request).start(result -> onResponse(tasks, result));
   }
@@ -129,6 +140,9 @@ final class EnqueueBatcher {
   private Result<EnqueuedTask> enqueued(EnqueueResponse reply, int index, int count) {
     if (reply instanceof TaskMessage.Enqueued enqueued && enqueued.tasks().size() == count) {
       TaskMessage.Accepted task = enqueued.tasks().get(index);
+      if (task.equals(TaskMessage.Accepted.KEY_USED)) {
+        return Result.failed(Failure.Kind.INVALID, RequestKey.REUSED);
+      }
       return task.equals(TaskMessage.Accepted.STALE)
           ? Result.failed(Failure.Kind.UNAVAILABLE, "a later version of the outbox is being sent")
           : Result.ok(new EnqueuedTask(Partitions.externalId(partition, task.id()), task.isNew()));

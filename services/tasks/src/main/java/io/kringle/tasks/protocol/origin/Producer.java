@@ -7,6 +7,7 @@ import io.kringle.TaskRequest;
 import io.kringle.common.Bytes;
 import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.node.spi.Envelope;
 import io.kringle.replication.OutboxPosition;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Sends this node's new tasks to their queues. At most {@link #MAX_IN_FLIGHT} tasks are
@@ -47,7 +49,7 @@ public final class Producer {
       Optional<OutboxPosition> position,
       Consumer<Result<EnqueuedTask>> done) {
     if (hasCapacity(1, done)) {
-      submit(queue, body, options, position, new Submission(), done);
+      submit(queue, body, options, position, Optional.empty(), new Submission(), done);
     }
   }
 
@@ -55,15 +57,23 @@ public final class Producer {
   public void addAll(
       String queue,
       List<TaskRequest<Bytes>> tasks,
+      Optional<RequestKey> key,
       Consumer<Result<List<Result<EnqueuedTask>>>> done) {
     if (tasks.isEmpty()) {
       requests.later(done, Result.ok(List.of()));
     } else if (hasCapacity(tasks.size(), done)) {
       Submission submission = new Submission();
-      Callbacks.<TaskRequest<Bytes>, Result<EnqueuedTask>>gather(
-          tasks,
-          (each, added) ->
-              submit(queue, each.task(), each.options(), Optional.empty(), submission, added),
+      Callbacks.<Integer, Result<EnqueuedTask>>gather(
+          IntStream.range(0, tasks.size()).boxed().toList(),
+          (index, added) ->
+              submit(
+                  queue,
+                  tasks.get(index).task(),
+                  tasks.get(index).options(),
+                  Optional.empty(),
+                  key.map(whole -> whole.part(index)),
+                  submission,
+                  added),
           results -> done.accept(Result.ok(results)));
     }
   }
@@ -95,6 +105,7 @@ public final class Producer {
       Bytes body,
       TaskOptions options,
       Optional<OutboxPosition> position,
+      Optional<RequestKey> key,
       Submission submission,
       Consumer<Result<EnqueuedTask>> done) {
     Optional<Failure> tooLarge = checkSize(body);
@@ -114,7 +125,7 @@ public final class Producer {
     }
     producers
         .computeIfAbsent(queue, none -> new QueueProducer(requests, queue))
-        .add(new QueueProducer.Pending(task, position, submission, ended));
+        .add(new QueueProducer.Pending(task, position, key, submission, ended));
   }
 
   public static TaskMessage.NewTask task(Bytes body, TaskOptions options) {

@@ -2,6 +2,7 @@ package io.kringle.tasks.protocol.origin;
 
 import io.kringle.EnqueuedTask;
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.replication.OutboxPosition;
 import io.kringle.tasks.messages.QueueItem;
@@ -38,6 +39,7 @@ final class QueueProducer {
   record Pending(
       TaskMessage.NewTask task,
       Optional<OutboxPosition> position,
+      Optional<RequestKey> key,
       Submission submission,
       Consumer<Result<EnqueuedTask>> done) {}
 
@@ -64,7 +66,8 @@ final class QueueProducer {
         pending
             .position()
             .map(position -> position.sender().toString())
-            .or(() -> task.lane().isEmpty() ? task.unique() : Optional.of(task.lane()));
+            .or(() -> task.lane().isEmpty() ? task.unique() : Optional.of(task.lane()))
+            .or(() -> pending.key().map(RequestKey::name));
     if (name.isPresent()) {
       return Partitions.ofName(name.get(), count);
     }

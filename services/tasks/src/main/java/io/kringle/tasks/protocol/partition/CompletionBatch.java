@@ -4,6 +4,7 @@ import io.kringle.RetryPolicy;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.LostWork;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.TaskItem;
@@ -27,6 +28,8 @@ import java.util.Set;
  * entry.
  */
 final class CompletionBatch {
+
+  private static final long POSTPONEMENT_MILLIS = 1_000;
 
   final CollectionView.WriteBatch draft;
   private final PartitionState partition;
@@ -84,6 +87,7 @@ final class CompletionBatch {
           attempt,
           result.reason().get(),
           result.isFinal(),
+          false,
           result.retryMillis().orElseGet(() -> backOffMillis(attempt)));
     } else {
       endAttempt(result.id());
@@ -111,13 +115,20 @@ final class CompletionBatch {
   /** Deducts a lease from the back-off, so a task keeps its position unless it is lost often. */
   private void lose(Attempt attempt, String reason) {
     fail(
-        attempt, reason, false, backOffMillis(attempt) - partition.config.workerLease().toMillis());
+        attempt,
+        reason,
+        false,
+        true,
+        backOffMillis(attempt) - partition.config.workerLease().toMillis());
   }
 
   /** Schedules a retry after a delay in milliseconds, or marks the task dead. */
-  private void fail(Attempt attempt, String reason, boolean isFinal, long delay) {
+  private void fail(Attempt attempt, String reason, boolean isFinal, boolean isLost, long delay) {
     TaskItem.Claim claim = attempt.claim();
-    OpenTask task = attempt.task().failed(claim.attempt(), reason, history(attempt.task()));
+    OpenTask task = attempt.task().failed(claim.attempt(), reason, history(attempt.task()), isLost);
+    if (LostWork.isCulprit(task.losses())) {
+      partition.culprits.putNewest(task.id(), partition.context.now());
+    }
     endAttempt(task.id());
     if (isFinal || claim.attempt() >= task.task().attempts()) {
       leave(task, claim.position());
@@ -138,6 +149,12 @@ final class CompletionBatch {
       draft.put(PartitionKeys.TASK + claim.position(), task);
       restore(new Attempt(task, claim));
     }
+  }
+
+  /** Moves a task that has left the fair queue to a later time. */
+  void postpone(CollectionView.Found<OpenTask> task) {
+    vacate(task.item(), task.key());
+    requeue(task.item(), now + POSTPONEMENT_MILLIS);
   }
 
   /** Notes the end of a task, or of its running attempt. */

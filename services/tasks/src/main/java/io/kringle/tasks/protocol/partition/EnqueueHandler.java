@@ -1,8 +1,11 @@
 package io.kringle.tasks.protocol.partition;
 
+import io.kringle.common.Deduplication;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.replication.OutboxPosition;
 import io.kringle.replication.service.CollectionView.WriteBatch;
+import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskItem.OpenTask;
 import io.kringle.tasks.messages.TaskItem.Pointer;
 import io.kringle.tasks.messages.TaskItem.SenderCursor;
@@ -32,17 +35,24 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
     draft.markAddsData();
     Map<String, OpenTask> waiting = new LinkedHashMap<>();
     List<Accepted> accepted = new ArrayList<>();
+    Map<Integer, RequestKey> keys = request.keysByIndex();
+    int[] added = {0};
     for (TaskMessage.NewTask task : request.tasks()) {
-      Supplier<Accepted> add = () -> accept(task, now, draft, waiting);
+      Supplier<Accepted> add =
+          () -> {
+            Accepted result = accept(task, now, draft, waiting);
+            added[0] += result.isNew() ? 1 : 0;
+            return result;
+          };
+      RequestKey key = keys.get(accepted.size());
       accepted.add(
           OutboxPosition.InBatch.find(request.positions(), accepted.size())
               .map(position -> once(position, now, draft, add))
-              .orElseGet(add));
+              .orElseGet(() -> key == null ? add.get() : once(key, now, draft, add)));
     }
-    long added = accepted.stream().filter(Accepted::isNew).count();
     Result<TaskMessage.EnqueueResponse> result =
         partition.change(
-            draft, partition.metadata().plusOpen(added), new TaskMessage.Enqueued(accepted));
+            draft, partition.metadata().plusOpen(added[0]), new TaskMessage.Enqueued(accepted));
     if (result.isOk()) {
       waiting.forEach(partition.fairQueue::add);
     }
@@ -66,6 +76,22 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
         yield added;
       }
     };
+  }
+
+  /** Adds a task unless its idempotency key has a receipt. */
+  private Accepted once(RequestKey key, long now, WriteBatch draft, Supplier<Accepted> add) {
+    String item = PartitionKeys.receipt(key);
+    Optional<TaskItem.EnqueueReceipt> known =
+        partition.items.find(TaskItem.EnqueueReceipt.class, item, draft);
+    if (known.isPresent()) {
+      return known.get().fingerprint() == key.fingerprint()
+          ? known.get().result()
+          : Accepted.KEY_USED;
+    }
+    Accepted result = add.get();
+    long expires = now + Deduplication.MIN_WINDOW.toMillis();
+    draft.put(item, new TaskItem.EnqueueReceipt(key.fingerprint(), result, expires));
+    return result;
   }
 
   /** Makes the dry run of {@link #expireKeyHolder}. */

@@ -1,5 +1,6 @@
 package io.kringle.tasks.protocol.partition;
 
+import io.kringle.common.RequestKey;
 import io.kringle.replication.OutboxPosition;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -81,6 +82,10 @@ final class PartitionKeys {
   static Optional<String> unique(TaskMessage.NewTask task) {
     String scope = task.lane().isEmpty() ? "" : task.lane().length() + ":" + task.lane();
     return task.unique().map(key -> UNIQUE + Id.ofKey(scope + key));
+  }
+
+  static String receipt(RequestKey key) {
+    return EXPIRING + "k" + key.name();
   }
 
   /** Returns the item key for the cursor of an outbox. */

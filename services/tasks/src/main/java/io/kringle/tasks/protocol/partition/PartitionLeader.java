@@ -1,8 +1,11 @@
 package io.kringle.tasks.protocol.partition;
 
+import io.kringle.Finding;
+import io.kringle.Names;
 import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.service.LeaderRequest;
@@ -21,6 +24,7 @@ import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -48,6 +52,9 @@ public final class PartitionLeader implements ServiceState {
 
   /** The assumed heap of the components, the metadata and the clock. */
   private static final int OWN_BYTES = 5_120;
+
+  /** Outlasts the default back-off between the attempts of a task. */
+  private static final Duration CULPRIT_RETENTION = Duration.ofMinutes(5);
 
   private final PartitionState partition;
   private final EnqueueHandler enqueues;
@@ -133,6 +140,39 @@ public final class PartitionLeader implements ServiceState {
 
   private static Result<TaskMessage.TaskPage> page(List<TaskMessage.TaskInfo> tasks) {
     return Result.ok(new TaskMessage.TaskPage(tasks));
+  }
+
+  /** Reports the workers that finish nothing, and the tasks that seem to end their workers. */
+  public void reportHandlers(HealthReport report) {
+    String name = Names.abbreviate(queue());
+    report.warnings(
+        Finding.HANDLER_STALLED,
+        dispatcher.stalledWorkers().stream()
+            .map(
+                worker ->
+                    "the attempts of "
+                        + name
+                        + " on "
+                        + worker
+                        + " time out, and none finishes; take a thread dump, and restart it")
+            .toList());
+    report.actions(
+        Finding.WORK_LOSES_PROCESSES,
+        partition.culprits.keySet().stream()
+            .filter(
+                id ->
+                    partition.context.now() - Objects.requireNonNull(partition.culprits.get(id))
+                        < CULPRIT_RETENTION.toNanos())
+            .map(
+                id ->
+                    "task "
+                        + partition.externalId(id)
+                        + " of "
+                        + name
+                        + " keeps losing its workers, and may be what ends them; fix its handler,"
+                        + " or cancel it")
+            .toList(),
+        "task list");
   }
 
   @Override
@@ -235,6 +275,7 @@ public final class PartitionLeader implements ServiceState {
         PartitionKeys.unique(task).ifPresent(items::item);
         Lanes.key(task).ifPresent(items::item);
       }
+      enqueue.keysByIndex().values().forEach(key -> items.item(PartitionKeys.receipt(key)));
       enqueue.positions().forEach(each -> items.item(PartitionKeys.sender(each.position())));
     } else if (request instanceof TaskMessage.FindTask find) {
       PartitionKeys.BY_ID.forEach(prefix -> items.item(prefix + find.id()));
@@ -306,7 +347,7 @@ public final class PartitionLeader implements ServiceState {
       return;
     }
     boolean mayBegin = !partition.isSuspended();
-    if (mayBegin && !dispatcher.dispatch(completer::expireDequeued)) {
+    if (mayBegin && !dispatcher.dispatch(completer::expireDequeued, completer::postpone)) {
       // Polls stay open until then, or workers would poll again without a pause.
       nextDispatch.within(RETRY_DELAY);
       return;

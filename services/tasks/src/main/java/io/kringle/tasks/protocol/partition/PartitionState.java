@@ -1,5 +1,6 @@
 package io.kringle.tasks.protocol.partition;
 
+import io.kringle.common.BoundedMap;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ItemLoader;
@@ -45,6 +46,10 @@ final class PartitionState implements TenantQueue.Source {
   final RunTimeEstimate runTime = new RunTimeEstimate();
   final Lanes lanes;
   final WorkerNames workerNames;
+
+  /** When each of the latest {@linkplain LostWork#isCulprit culprits} has lost a worker, by id. */
+  final BoundedMap<String, Long> culprits = new BoundedMap<>(3);
+
   final Map<String, Running> attempts = new LinkedHashMap<>();
   private final Set<String> claimed = new TreeSet<>();
 

@@ -117,6 +117,13 @@ final class TaskCompleter {
     return false;
   }
 
+  /** Postpones a task that has left the fair queue, or returns it there if that is rejected. */
+  void postpone(CollectionView.Found<TaskItem.OpenTask> task) {
+    if (proposeAll(List.of(task), CompletionBatch::postpone).isPresent()) {
+      partition.fairQueue.restore(task.key(), task.item());
+    }
+  }
+
   /** Expires tasks, at most one per lane. If that is rejected, requeues them and returns false. */
   boolean expired(List<String> ids) {
     if (proposeAll(ids, (batch, id) -> batch.drop(id, TaskState.EXPIRED, EXPIRED_REASON))

@@ -3,6 +3,7 @@ package io.kringle.tasks.protocol.partition;
 import static java.util.Objects.requireNonNull;
 
 import io.kringle.common.Failure;
+import io.kringle.common.LostWork;
 import io.kringle.common.Result;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.OpenRequest;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -34,6 +36,9 @@ final class TaskDispatcher {
    * them that has moved here, and its former node needs a moment to hand back the earlier tasks.
    */
   private static final Duration HANDOVER = Duration.ofMillis(250);
+
+  /** For at most this long, a {@linkplain LostWork suspect} keeps the others from its worker. */
+  private static final Duration MAX_APART = Duration.ofMinutes(1);
 
   /** A response above this size takes no further task; the largest task still fits on top. */
   private static final int MAX_BATCH_BYTES = 512 * 1024;
@@ -68,6 +73,14 @@ final class TaskDispatcher {
     long firstSeen = partition.context.now();
     long lastSeen;
 
+    /** Whether it has {@linkplain HandlerProgress stalled}, and gets tasks only if all have. */
+    boolean isAvoided;
+
+    /** The claim of the latest suspect that it was given, and when. */
+    Optional<Long> suspect = Optional.empty();
+
+    long suspectSince;
+
     /** The worker's unanswered poll. */
     Optional<PendingPoll> poll = Optional.empty();
 
@@ -87,7 +100,22 @@ final class TaskDispatcher {
           : poll.map(each -> each.freeSlots() - promised).orElse(0);
     }
 
+    boolean hasSuspect() {
+      return partition.context.now() - suspectSince < MAX_APART.toNanos()
+          && suspect
+              .filter(
+                  token ->
+                      promised > 0
+                          || partition.attempts.values().stream()
+                              .anyMatch(each -> each.claim().token() == token))
+              .isPresent();
+    }
+
     void promise(PartitionState.Attempt attempt) {
+      if (LostWork.isSuspect(attempt.task().losses())) {
+        suspect = Optional.of(attempt.claim().token());
+        suspectSince = partition.context.now();
+      }
       promised++;
       promisedBytes += bytes(attempt);
       allPromisedBytes += bytes(attempt);
@@ -165,6 +193,7 @@ final class TaskDispatcher {
     request
         .profile()
         .ifPresent(profile -> partition.workerNames.learn(worker.session, worker.node, profile));
+    worker.isAvoided = request.isAvoided();
     // A new poll means that the worker has abandoned the previous one.
     worker.poll.ifPresent(this::dismiss);
     Duration hold = request.holding().isEmpty() ? OpenRequest.MAX_WAIT : BUSY_POLL_TIMEOUT;
@@ -221,7 +250,8 @@ final class TaskDispatcher {
     Set<Long> revoked = new HashSet<>(poll.holding());
     partition.attempts.values().forEach(attempt -> revoked.remove(attempt.claim().token()));
     TaskMessage.PollResponse response =
-        new TaskMessage.PollResponse(runs, List.copyOf(revoked), hasBacklog(), partitions());
+        new TaskMessage.PollResponse(
+            runs, List.copyOf(revoked), hasBacklog() && !isPassedOver(worker), partitions());
     if (revoked.isEmpty()) {
       poll.request().respondNow(response);
     } else {
@@ -247,15 +277,20 @@ final class TaskDispatcher {
   /** Responds to the polls that a round of dispatching left without tasks, unless they may wait. */
   void replyToRemaining() {
     for (Worker worker : workers.values()) {
-      if (worker.promised == 0 && worker.poll.filter(poll -> !mayWait(poll)).isPresent()) {
+      if (worker.promised == 0 && worker.poll.filter(poll -> !mayWait(worker, poll)).isPresent()) {
         reply(worker, List.of());
       }
     }
   }
 
   /** Slots must not be tied up here while other partitions may have tasks for them. */
-  private boolean mayWait(PendingPoll poll) {
-    return poll.waits() && (poll.freeSlots() > 0 ? partitions() == 1 : !hasBacklog());
+  private boolean mayWait(Worker worker, PendingPoll poll) {
+    return poll.waits()
+        && (poll.freeSlots() > 0 ? partitions() == 1 : !hasBacklog() || isPassedOver(worker));
+  }
+
+  private boolean isPassedOver(Worker worker) {
+    return worker.isAvoided && !workers.values().stream().allMatch(each -> each.isAvoided);
   }
 
   private static TaskMessage.Assignment assignment(PartitionState.Attempt attempt) {
@@ -275,12 +310,16 @@ final class TaskDispatcher {
    * Assigns due tasks to the workers with the most free slots, in batches if tasks are short.
    *
    * @param expired expires the given tasks, and returns whether that succeeded
+   * @param postpone takes a suspect for which each free worker already has another
    * @return false if the call should be retried soon
    */
-  boolean dispatch(Predicate<List<CollectionView.Found<TaskItem.OpenTask>>> expired) {
+  boolean dispatch(
+      Predicate<List<CollectionView.Found<TaskItem.OpenTask>>> expired,
+      Consumer<CollectionView.Found<TaskItem.OpenTask>> postpone) {
     Map<Worker, List<PartitionState.Attempt>> given = new LinkedHashMap<>();
     CollectionView.WriteBatch draft = partition.items.batch();
     boolean isStalled = false;
+    Optional<CollectionView.Found<TaskItem.OpenTask>> blocked = Optional.empty();
     List<CollectionView.Found<TaskItem.OpenTask>> late = new ArrayList<>();
     List<PartitionState.Attempt> dispatched = new ArrayList<>();
     int together = partition.runTime.batchSize();
@@ -301,7 +340,14 @@ final class TaskDispatcher {
         late.add(next.get());
         continue;
       }
-      Worker worker = free.get();
+      Worker worker =
+          LostWork.isSuspect(task.losses())
+              ? leastLoaded(each -> !each.hasSuspect()).orElse(null)
+              : free.get();
+      if (worker == null) {
+        blocked = next;
+        break;
+      }
       PartitionState.Attempt attempt =
           new PartitionState.Attempt(task, claim(next.get(), worker, limiter));
       draft.put(PartitionKeys.CLAIM + task.id(), attempt.claim());
@@ -314,8 +360,10 @@ final class TaskDispatcher {
     }
     limiter.record(dispatched.size(), draft);
     boolean isDone = draft.isEmpty() || propose(draft, dispatched, given);
+    blocked.ifPresent(postpone);
     boolean areOver = late.isEmpty() || expired.test(late);
     return isDone
+        && blocked.isEmpty()
         && !isStalled
         && areOver
         && late.isEmpty()
@@ -352,9 +400,16 @@ final class TaskDispatcher {
   }
 
   private Optional<Worker> leastLoaded() {
+    return leastLoaded(any -> true);
+  }
+
+  private Optional<Worker> leastLoaded(Predicate<Worker> isEligible) {
     Worker max = null;
     for (Worker worker : workers.values()) {
-      if (worker.freeSlots() > (max == null ? 0 : max.freeSlots()) && !awaitsHandover(worker)) {
+      if (worker.freeSlots() > (max == null ? 0 : max.freeSlots())
+          && !awaitsHandover(worker)
+          && !isPassedOver(worker)
+          && isEligible.test(worker)) {
         max = worker;
       }
     }
@@ -364,7 +419,7 @@ final class TaskDispatcher {
   /** A poll that may not wait is exempt: its worker would repeat it without a pause. */
   private boolean awaitsHandover(Worker worker) {
     return partition.context.now() - worker.firstSeen < HANDOVER.toNanos()
-        && worker.poll.filter(this::mayWait).isPresent()
+        && worker.poll.filter(poll -> mayWait(worker, poll)).isPresent()
         && (partition.attempts.values().stream()
                 .anyMatch(attempt -> attempt.claim().session() != worker.session)
             || workers.values().stream()
@@ -415,6 +470,14 @@ final class TaskDispatcher {
   private boolean isGone(Worker worker, Worker latestOfNode, long now) {
     return now - worker.lastSeen > partition.config.workerLease().toNanos()
         || worker.isBefore(latestOfNode);
+  }
+
+  /** Names the workers that finish nothing. */
+  List<String> stalledWorkers() {
+    return workers.values().stream()
+        .filter(worker -> worker.isAvoided)
+        .map(worker -> partition.workerNames.of(worker.session, worker.node))
+        .toList();
   }
 
   boolean hasRequests() {

@@ -32,7 +32,11 @@ final class WorkerNames {
 
   /** Describes the node that runs an attempt. */
   String of(TaskItem.Claim claim) {
-    String client = clients.get(claim.session());
-    return client == null ? identities.describe(claim.node(), Optional.empty()) : client;
+    return of(claim.session(), claim.node());
+  }
+
+  String of(long session, Id node) {
+    String client = clients.get(session);
+    return client == null ? identities.describe(node, Optional.empty()) : client;
   }
 }

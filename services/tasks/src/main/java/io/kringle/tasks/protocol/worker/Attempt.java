@@ -30,6 +30,7 @@ final class Attempt {
   private final World world;
   private State state = State.WAITING;
   private long begunAt;
+  private long finishedBefore;
   private Timer timer = Timer.NONE;
 
   private enum State {
@@ -66,7 +67,17 @@ final class Attempt {
     state = State.RUNNING;
     begunAt = world.clock();
     timer = world.after(run.timeout(), this::checkTimeout);
-    work.performer.perform(run, this::end);
+    finishedBefore = work.finished;
+    work.progress.offered(world.now());
+    work.performer.perform(
+        run,
+        outcome -> {
+          if (state == State.RUNNING) {
+            work.finished++;
+            work.progress.finished();
+          }
+          end(outcome);
+        });
   }
 
   /** Heartbeats are read only here, so that they cost the event loop nothing. */
@@ -78,6 +89,9 @@ final class Attempt {
     Duration leftDisconnected =
         Collections.max(List.of(timeout, MAX_DISCONNECTED)).minus(poller.sinceContact());
     if (left.compareTo(Duration.ZERO) <= 0) {
+      if (work.finished == finishedBefore) {
+        work.progress.stalled(world.now());
+      }
       abort(
           "the attempt timed out after "
               + timeout.toMillis()
@@ -86,6 +100,7 @@ final class Attempt {
     } else if (leftDisconnected.compareTo(Duration.ZERO) <= 0) {
       abort("the attempt timed out because its node could not reach the queue's leader");
     } else {
+
       timer = world.after(Collections.min(List.of(left, leftDisconnected)), this::checkTimeout);
     }
   }

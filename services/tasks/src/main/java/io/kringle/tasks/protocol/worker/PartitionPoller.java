@@ -125,7 +125,8 @@ final class PartitionPoller {
             work.session,
             slots,
             waits,
-            List.copyOf(held.keySet()));
+            List.copyOf(held.keySet()),
+            work.progress.isAvoided(node.world().now()));
     work.client.poll(collection, request, result -> onPollResponse(slots, result));
   }
 

@@ -1,6 +1,7 @@
 package io.kringle.tasks.protocol.worker;
 
 import io.kringle.common.Failure;
+import io.kringle.common.HandlerProgress;
 import io.kringle.common.Timer;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceHost;
@@ -34,6 +35,10 @@ public final class QueueWorker {
   private final int concurrency;
   final long session;
   final AttemptCounts counts;
+  final HandlerProgress progress = new HandlerProgress();
+
+  /** The number of attempts that the handler has ended. */
+  long finished;
 
   /** By partition. Those from {@link #partitions} on belong to a deleted queue, and only drain. */
   private final List<PartitionPoller> pollers = new ArrayList<>();

@@ -1,0 +1,44 @@
+package io.kringle.store;
+
+import io.kringle.KringleStore;
+import io.kringle.StoreChange;
+import io.kringle.StoreWatch;
+import io.kringle.common.RequestKey;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * What the HTTP gateway needs of the store beyond the Java API, whose calls retry by themselves.
+ */
+public interface GatewayStore {
+  /** The position of a watch that cannot be resumed, and starts over. */
+  String START = "0";
+
+  /** Takes the changes of a watch. */
+  @FunctionalInterface
+  interface Listener {
+    /**
+     * Runs on the event loop.
+     *
+     * @param position from which any node can resume after these changes, or {@link #START}
+     * @return completes when the listener is ready for the next changes
+     */
+    CompletionStage<?> changed(List<StoreChange> changes, String position);
+  }
+
+  /**
+   * Returns a view of the store for one request. If its puts, deletes, increments or commit have
+   * been executed under the key before, they have no effect and return the same results, except
+   * that a commit returns no reads. They fail with {@code INVALID} if that was another request.
+   */
+  KringleStore once(RequestKey key);
+
+  /**
+   * Watches a key or prefix. From a position, the listener gets the changes since then, some
+   * perhaps again, or else a reset.
+   *
+   * @throws IllegalArgumentException if the position is damaged, or belongs to other keys
+   */
+  CompletionStage<StoreWatch> watch(
+      String what, boolean isPrefix, String position, Listener listener);
+}
