@@ -19,6 +19,6 @@ final class LifecycleCoverageTest {
     assertThat(Features.all())
         .map(feature -> feature.getClass().getSimpleName().replace("Feature", "Driver"))
         .filteredOn(expected -> !drivers.contains(expected))
-        .containsOnly("HostsDriver", "MembersDriver", "PeersDriver");
+        .containsOnly("GatewaysDriver", "HostsDriver", "MembersDriver", "PeersDriver");
   }
 }

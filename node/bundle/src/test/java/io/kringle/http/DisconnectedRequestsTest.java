@@ -78,6 +78,8 @@ class DisconnectedRequestsTest {
           "{'then': [{'put': 'a', 'value': 'b'}]}",
           "enqueueTasks",
           "{'tasks': [{'value': 'a'}]}",
+          "publishAll",
+          "{'messages': [{'value': 'a'}]}",
           "incrementCounter",
           "");
 

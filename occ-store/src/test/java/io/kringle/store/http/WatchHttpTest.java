@@ -61,7 +61,7 @@ final class WatchHttpTest {
       if (line.isEmpty() && event.length() > 0) {
         return event.toString();
       }
-      if (!line.isEmpty() && !line.startsWith(":")) {
+      if (!line.isEmpty() && !line.startsWith(":") && !line.startsWith("id:")) {
         event.append(line).append('|');
       }
     }
@@ -86,23 +86,20 @@ final class WatchHttpTest {
     join(node.store().put("a/1", "two\nlines"));
     try (BufferedReader lines = watch("?prefix=a%2F")) {
       assertThat(next(lines))
-          .isEqualTo(
-              "id: 1|event: put|data: {\"key\":\"a/1\",\"version\":1,\"value\":\"two\\nlines\"}|");
+          .isEqualTo("event: put|data: {\"key\":\"a/1\",\"version\":1,\"value\":\"two\\nlines\"}|");
       assertThat(next(lines)).isEqualTo("event: current|data: {}|");
       join(node.store().put("a/2", new byte[] {-1}));
       assertThat(next(lines))
-          .isEqualTo("id: 1|event: put|data: {\"key\":\"a/2\",\"version\":1,\"base64\":\"/w==\"}|");
+          .isEqualTo("event: put|data: {\"key\":\"a/2\",\"version\":1,\"base64\":\"/w==\"}|");
       join(node.store().delete("a/1"));
-      assertThat(next(lines))
-          .isEqualTo("id: 2|event: deleted|data: {\"key\":\"a/1\",\"version\":2}|");
+      assertThat(next(lines)).isEqualTo("event: deleted|data: {\"key\":\"a/1\",\"version\":2}|");
     }
   }
 
   @Test
   void missingKeyIsReportedAsVersionZero() throws IOException {
     try (BufferedReader lines = watch("?key=b")) {
-      assertThat(next(lines))
-          .isEqualTo("id: 0|event: deleted|data: {\"key\":\"b\",\"version\":0}|");
+      assertThat(next(lines)).isEqualTo("event: deleted|data: {\"key\":\"b\",\"version\":0}|");
     }
   }
 

@@ -85,7 +85,7 @@ record LeaseOperations(Operations table) {
         (leases, lease) -> leases.release(lease.name(), lease.token(), lease.ring()),
         WORK);
     detached("revoke", (leases, lease) -> leases.revoke(lease.name(), lease.token()), ADMIN);
-    leases("status", KringleLeases::status, MONITOR);
+    leases("status", KringleLeases::status, MONITOR, WORK);
     leases("list", (leases, name) -> leases.list(name, "", 10), MONITOR);
     add(
         "singletons.run" + BACKGROUND,
