@@ -1,6 +1,7 @@
 package io.kringle.pubsub;
 
 import io.kringle.NonRetryableException;
+import io.kringle.common.LostWork;
 import io.kringle.node.spi.ApiFailures;
 
 /**

@@ -2,6 +2,7 @@ package io.kringle.leases;
 
 import io.kringle.DetachedLease;
 import io.kringle.KringleFuture;
+import io.kringle.KringleLeases;
 import io.kringle.common.RequestKey;
 import java.time.Duration;
 

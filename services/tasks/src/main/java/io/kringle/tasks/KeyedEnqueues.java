@@ -2,6 +2,7 @@ package io.kringle.tasks;
 
 import io.kringle.EnqueuedTask;
 import io.kringle.KringleFuture;
+import io.kringle.KringleQueue;
 import io.kringle.TaskRequest;
 import io.kringle.common.RequestKey;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.kringle.http.work;
 
+import io.kringle.common.HandlerProgress;
 import io.kringle.http.model.EndedJson;
+import io.kringle.http.route.ProblemException;
 
 /**
  * What an event stream has handed to its client: calls, commands, tasks or messages. Thread-safe.

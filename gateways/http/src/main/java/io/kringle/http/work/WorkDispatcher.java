@@ -243,7 +243,7 @@ public final class WorkDispatcher {
           item.result()
               .whenComplete(
                   (result, failure) -> {
-                    if (item.result().isCancelled()) {
+                    if (inFlight(item.number()).isPresent()) {
                       progress.cancelled(
                           item.patience().minusNanos(System.nanoTime() - begun), item.patience());
                     }

@@ -6,6 +6,7 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.ring.Schema;
+import io.kringle.spi.GatewayLinks;
 
 /** Installs {@link GatewayLinks}, which every node has. */
 public final class GatewaysFeature implements Feature {

@@ -34,9 +34,6 @@ final class ClientServices {
   /** Bounds calls that continue after their caller has given up. */
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
-  private static final UnfinishedException CANCELLED =
-      UnfinishedException.lost("the caller has cancelled the call");
-
   /** By service name. Guarded by this. */
   private final Map<String, Served> served = new HashMap<>();
 
@@ -152,7 +149,12 @@ final class ClientServices {
             timeout,
             options.deduplicate().isPresent() ? timeout.plus(MAX_TIMEOUT) : timeout);
     if (options.deduplicate().isEmpty()) {
-      var unused = call.cancelled().thenRun(() -> result.completeExceptionally(CANCELLED));
+      var unused =
+          call.cancelled()
+              .thenRun(
+                  () ->
+                      result.completeExceptionally(
+                          UnfinishedException.lost("the caller has cancelled the call")));
     }
     return result;
   }

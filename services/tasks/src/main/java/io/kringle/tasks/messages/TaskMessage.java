@@ -5,6 +5,7 @@ import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
+import io.kringle.common.HandlerProgress;
 import io.kringle.common.Ranges;
 import io.kringle.common.RequestKey;
 import io.kringle.node.spi.Envelope;
