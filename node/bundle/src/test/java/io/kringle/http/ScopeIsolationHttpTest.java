@@ -71,6 +71,7 @@ final class ScopeIsolationHttpTest {
           String.join(
               "|",
               "\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z",
+              "id: [\\w-]{40,}",
               "\"(version|\\w+Millis)\":\\d+",
               "due in [\\w.]+",
               // A task's id begins with the time at which it is due.

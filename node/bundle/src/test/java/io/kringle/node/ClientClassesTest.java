@@ -66,7 +66,7 @@ final class ClientClassesTest {
     assertThat(Features.all())
         .filteredOn(feature -> !others.contains(feature))
         .extracting(feature -> feature.getClass().getSimpleName())
-        .containsExactly("MembersFeature", "HostsFeature", "StoreFeature");
+        .containsExactly("MembersFeature", "HostsFeature", "GatewaysFeature", "StoreFeature");
     for (Feature feature : others) {
       assertThat(loaded)
           .filteredOn(name -> name.startsWith(Features.packagePrefix(feature)))

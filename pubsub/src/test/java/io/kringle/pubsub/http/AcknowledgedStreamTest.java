@@ -246,7 +246,10 @@ class AcknowledgedStreamTest {
         assertThat(stuck.next()).isEqualTo("1 bad");
         assertThat(stuck.lines.lines())
             .as("the rest of the stream")
-            .noneMatch(line -> line.startsWith("data:"));
+            .filteredOn(line -> line.startsWith("data:"))
+            .singleElement()
+            .asString()
+            .contains("acknowledged nothing", "\"reconnect\":true");
       }
     }
     try (Stream healthy = new Stream(at(path))) {
