@@ -115,7 +115,13 @@ public final class OneShotTransaction implements TransactionBody<Map<String, Ent
         writes.stream()
             .filter(write -> write.value().isPresent() || entry(found, write.key()).isPresent())
             .toList();
-    return new Decision<>(failed(found).isEmpty() ? effective : List.of(), Result.ok(found));
+    // Copies of a request must meet on the same records, whichever of them exist at the time.
+    List<Write> applied = hasIdempotencyKey() && !effective.isEmpty() ? writes : effective;
+    return new Decision<>(failed(found).isEmpty() ? applied : List.of(), Result.ok(found));
+  }
+
+  private boolean hasIdempotencyKey() {
+    return writes.stream().anyMatch(write -> write.once().isPresent());
   }
 
   private static StoreEntry entry(Map<String, Entry> found, String key) {
@@ -148,7 +154,7 @@ public final class OneShotTransaction implements TransactionBody<Map<String, Ent
           Result<CommitResult> result = committed.map(this::result);
           boolean hasNoEffect =
               committed.fold(it -> it.writes().isEmpty(), WriteOutcome.KeyUsed.FAILURE::equals);
-          if (hasNoEffect && writes.stream().anyMatch(write -> write.once().isPresent())) {
+          if (hasNoEffect && hasIdempotencyKey()) {
             recall(store, result, done);
           } else {
             done.accept(result);
@@ -215,7 +221,8 @@ public final class OneShotTransaction implements TransactionBody<Map<String, Ent
 
   private static WriteResult result(Write write, WriteOutcome.Written written) {
     boolean isPut = write.value().isPresent();
-    return new WriteResult(true, written.version(), isPut, isPut && written.created());
+    return new WriteResult(
+        isPut || !written.created(), written.version(), isPut, isPut && written.created());
   }
 
   private CommitResult result(Committed<Map<String, Entry>> committed) {

@@ -130,4 +130,26 @@ final class RepeatedRequestsTest {
       assertThat(ring.get(store.increment("counter", 1), LIMIT)).isEqualTo(2);
     }
   }
+
+  @Test
+  void aRepeatedTransactionSparesARecordThatWasAbsentTheFirstTime() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start()) {
+      KringleStore store = ring.node(0).store();
+      for (int i = 0; i < 12; i++) {
+        String present = "present" + i;
+        String absent = "absent" + i;
+        KringleStore once = ring.node(1).feature(GatewayStore.class).once(key(i));
+        List<StoreWrite> deletes = List.of(StoreWrite.delete(present), StoreWrite.delete(absent));
+        ring.get(store.put(present, "old"), LIMIT);
+        CommitResult first = ring.get(once.commit(Map.of(), deletes, List.of()), LIMIT);
+        ring.get(store.put(absent, "new"), LIMIT);
+
+        CommitResult again = ring.get(once.commit(Map.of(), deletes, List.of()), LIMIT);
+
+        assertThat(ring.get(store.get(absent), LIMIT).isPresent()).isTrue();
+        assertThat(first.writes()).map(WriteResult::written).containsExactly(true, false);
+        assertThat(again.writes()).isEqualTo(first.writes());
+      }
+    }
+  }
 }
