@@ -353,7 +353,11 @@ public final class LeaseClient {
 
   /** A lost lease is not released here: its holder may need the remaining time to stop. */
   void onLost(LocalLease lease) {
-    if (lease.state == State.WAITING) {
+    if (lease.state == State.WAITING && lease.spec.key().isPresent()) {
+      // A repetition of the request may have had the lease, and released it.
+      giveUp(
+          lease, Result.failed(Failure.Kind.UNAVAILABLE, "the request has lost its place in line"));
+    } else if (lease.state == State.WAITING) {
       requeue(lease);
     } else {
       end(lease);

@@ -42,8 +42,8 @@ final class LeaseLine {
     }
   }
 
-  /** Returns the holder or waiter whose request has this idempotency key. */
-  Optional<StoredLease> withKey(RequestKey key) {
+  /** Returns the holders and waiters whose requests have this idempotency key. */
+  Stream<StoredLease> withKey(RequestKey key) {
     return Stream.concat(holders.values().stream(), waiters.values().stream())
         .filter(
             lease ->
@@ -51,8 +51,7 @@ final class LeaseLine {
                     .request()
                     .key()
                     .filter(own -> own.high() == key.high() && own.low() == key.low())
-                    .isPresent())
-        .findFirst();
+                    .isPresent());
   }
 
   void add(String resource) {

@@ -37,7 +37,9 @@ public final class LeasePermissions {
   /** The status of one lease is a listing of one row, which those who may hold it can read. */
   private static Requirement toList(LeaseMessage.ListNames list) {
     Requirement monitor = Requirement.name(list.prefix(), MONITOR);
-    return list.limit() == 1 ? monitor.or(Requirement.name(list.prefix(), WORK)) : monitor;
+    boolean isStatus =
+        list.kind() == LeaseMessage.Kind.LEASE && list.limit() == 1 && list.after().isEmpty();
+    return isStatus ? monitor.or(Requirement.name(list.prefix(), WORK)) : monitor;
   }
 
   private static Requirement require(String name, Role role) {

@@ -209,11 +209,21 @@ final class LeaseRenewer {
         isDoubted = true;
       }
     }
-    result.granted().forEach(client::onGranted);
+    result.granted().forEach(notice -> client.onGranted(readdressed(notice, leases)));
     if (isDoubted) {
       // A replaced leader does not know the leases that its successor has granted.
       send(result.shard(), new ShardLeases(result.shard(), leases.all, now));
     }
+  }
+
+  /** A repetition of a request, through another node, takes over its token under another id. */
+  private static LeaseMessage.Granted readdressed(LeaseMessage.Granted notice, ShardLeases leases) {
+    return leases.all.stream()
+        .map(Sent::lease)
+        .filter(lease -> lease.spec.key().isPresent() && lease.token == notice.token())
+        .findFirst()
+        .map(lease -> new LeaseMessage.Granted(lease.id, notice.token(), notice.resource()))
+        .orElse(notice);
   }
 
   long requests() {

@@ -105,7 +105,8 @@ final class ShardLeader implements ServiceState {
       return commit(confirm(known.get()), false);
     }
     LeaseLine line = table.line(request.name(), request.kind());
-    Optional<StoredLease> earlier = request.key().flatMap(line::withKey).filter(table::isRenewable);
+    Optional<StoredLease> earlier =
+        request.key().flatMap(key -> line.withKey(key).filter(table::isRenewable).findFirst());
     if (earlier.isPresent()) {
       return takeOver(earlier.get(), request);
     }

@@ -15,6 +15,8 @@ import io.kringle.KringlePool;
 import io.kringle.Lease;
 import io.kringle.LeaseStatus;
 import io.kringle.PoolStatus;
+import io.kringle.common.RequestKey;
+import io.kringle.leases.KeyedAcquisitions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +54,27 @@ class LeasesTest extends LeaseRing {
     assertFails(NOT_HELD, first.release()).withMessageContaining("already released");
     run(10);
     assertThat(lost).hasValue(0);
+  }
+
+  @Test
+  void copiesOfARequestThatWaitOnTwoNodesGetOneLease() {
+    Lease holder = acquire(0, "a");
+    RequestKey key = RequestKey.of("key", "", new byte[0]);
+    List<CompletableFuture<DetachedLease>> copies = new ArrayList<>();
+    for (int node : List.of(1, 2)) {
+      copies.add(
+          ring.node(node)
+              .feature(KeyedAcquisitions.class)
+              .acquire("a", false, "ann", TTL, Duration.ofHours(1), key)
+              .toCompletableFuture());
+      run(1);
+    }
+
+    holder.close();
+
+    assertThat(get(copies.get(0)).token()).isEqualTo(get(copies.get(1)).token());
+    run((int) TTL.multipliedBy(3).toSeconds());
+    assertThat(get(at(0).tryAcquire("a", TTL))).as("no node renews it").isPresent();
   }
 
   @Test
