@@ -58,7 +58,8 @@ final class MessageBatches {
               ? topics.publishOnce(topic, key.get(), payload, headers)
               : topics.publish(topic, payload, headers);
       results.add(
-          published
+          request
+              .cancelOnDisconnect(published)
               .thenApply(
                   done ->
                       new TopicJson.Result(
