@@ -86,7 +86,9 @@ final class BatchHandler {
             request.cancelOnDisconnect(store.writeAll(writes)),
             writes.stream().map(StoreWrite::key).toList());
     // The response may be large, so it is encoded neither on the node's loop nor on a connection's.
-    return perKey(request.cancelOnDisconnect(store.getAll(reads)), reads)
+    // A plain future completes there, whereas one of the node would return to a callback thread.
+    return CompletableFuture.completedFuture(reads)
+        .thenCompose(keys -> perKey(request.cancelOnDisconnect(store.getAll(keys)), keys))
         .thenCombineAsync(
             written,
             (found, done) -> response(operations, found.iterator(), done.iterator()),
