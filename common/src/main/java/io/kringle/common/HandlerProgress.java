@@ -15,7 +15,7 @@ public final class HandlerProgress {
   public static final Duration PROBE_INTERVAL = Duration.ofSeconds(30);
 
   /** A caller with a short timeout must not drive the work away from a healthy handler. */
-  private static final long MIN_PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
+  private static final long MIN_TIMEOUT_NANOS = Duration.ofSeconds(3).toNanos();
 
   private static final long NEVER = Long.MIN_VALUE;
 
@@ -30,7 +30,7 @@ public final class HandlerProgress {
   /** Notes that the handler has begun work, which it should finish within a timeout. */
   public void begun(long now, Duration timeout) {
     offeredAt = now;
-    long deadline = now + Math.max(MIN_PATIENCE_NANOS, timeout.toNanos());
+    long deadline = now + Math.max(MIN_TIMEOUT_NANOS, timeout.toNanos());
     long due = dueAt;
     if (due == NEVER || deadline - due < 0) {
       dueAt = deadline;

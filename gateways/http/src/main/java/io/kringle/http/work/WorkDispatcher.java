@@ -63,7 +63,7 @@ public final class WorkDispatcher {
   }
 
   private record Item(
-      long number, LongFunction<QueuedEvent> event, Duration patience, Result result) {
+      long number, LongFunction<QueuedEvent> event, Duration stallTimeout, Result result) {
     void fail(UnfinishedException reason) {
       result.completeExceptionally(reason);
     }
@@ -83,14 +83,14 @@ public final class WorkDispatcher {
   /**
    * Submits an item that may take long.
    *
-   * @param patience the time in which a reply or a heartbeat is expected
+   * @param stallTimeout the time in which a reply or a heartbeat is expected
    * @param heartbeat the action for its heartbeats, which returns false once it is over
    */
   public Result submit(
       LongFunction<QueuedEvent> event,
       Duration startTimeout,
       Duration timeout,
-      Duration patience,
+      Duration stallTimeout,
       BooleanSupplier heartbeat) {
     Result result = new Result(heartbeat);
     var unused = result.whenComplete((reply, failure) -> releaseUnlessDispatched(result));
@@ -101,7 +101,7 @@ public final class WorkDispatcher {
         return result;
       }
       last++;
-      item = new Item(last, event, patience, result);
+      item = new Item(last, event, stallTimeout, result);
       waiting.add(item);
     }
     dispatch();
@@ -207,7 +207,7 @@ public final class WorkDispatcher {
     Item item = isOverloaded ? waiting.removeLast() : waiting.removeFirst();
     Worker to = free.get();
     item.result().isDispatched = true;
-    to.progress.begun(System.nanoTime(), item.patience());
+    to.progress.begun(System.nanoTime(), item.stallTimeout());
     to.unanswered.put(item.number(), item.result());
     return Optional.of(() -> to.deliver(item));
   }
@@ -245,7 +245,8 @@ public final class WorkDispatcher {
                   (result, failure) -> {
                     if (inFlight(item.number()).isPresent()) {
                       progress.cancelled(
-                          item.patience().minusNanos(System.nanoTime() - begun), item.patience());
+                          item.stallTimeout().minusNanos(System.nanoTime() - begun),
+                          item.stallTimeout());
                     }
                     over(item.number(), event);
                   });
