@@ -20,6 +20,9 @@ public final class ContentType {
       Pattern.compile(
           TOKEN + "/" + TOKEN + "([ \t]*;[ \t]*(" + TOKEN + "=(" + TOKEN + "|" + QUOTED + "))?)*+");
 
+  private static final Pattern JSON_START =
+      Pattern.compile("\\uFEFF?\\s*+([-\\d\"{\\[]|true|false|null)");
+
   private ContentType() {}
 
   /** Returns whether a text is a media type with optional parameters. */
@@ -36,8 +39,13 @@ public final class ContentType {
 
   /** Returns JSON for a single JSON value, text for other UTF-8, and otherwise octet-stream. */
   public static String guess(byte[] bytes) {
-    if (Utf8.decode(bytes).isEmpty()) {
+    Optional<String> text = Utf8.decode(bytes);
+    if (text.isEmpty()) {
       return "application/octet-stream";
+    }
+    // A parser rejects text with an exception, which costs a tenth of a request.
+    if (!JSON_START.matcher(text.get()).lookingAt()) {
+      return TEXT;
     }
     try (JsonParser parser = HttpJson.MAPPER.createParser(bytes)) {
       if (parser.nextToken() == null) {

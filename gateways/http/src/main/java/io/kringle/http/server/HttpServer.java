@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** An HTTP/1.1 server (RFC 9112) with one thread per two processors, up to four. Thread-safe. */
+/** An HTTP/1.1 server (RFC 9112) with one thread per processor, up to four. Thread-safe. */
 // Justification: even a failed close closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class HttpServer {
@@ -58,7 +58,7 @@ public final class HttpServer {
     this.tls = tls;
     memory = new ResponseMemory(limits.responseBytes());
     connections = new ConnectionTable<>(limits.connections());
-    int count = Math.max(1, Math.min(MAX_THREADS, NettyRuntime.availableProcessors() / 2));
+    int count = Math.min(MAX_THREADS, NettyRuntime.availableProcessors());
     DefaultThreadFactory factory =
         new DefaultThreadFactory("kringle-http", true) {
           @Override

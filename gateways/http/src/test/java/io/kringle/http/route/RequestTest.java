@@ -112,7 +112,10 @@ final class RequestTest {
     "\"a, text/plain",
     "1 2, text/plain",
     "'', text/plain",
-    "word, text/plain"
+    "word, text/plain",
+    "null, application/json",
+    "nullable, text/plain",
+    "' -1', application/json"
   })
   void onlyOneCompleteJsonValueCountsAsJson(String value, String type) {
     assertThat(ContentType.guess(value.getBytes(UTF_8))).startsWith(type);
