@@ -3,6 +3,7 @@ package io.kringle.replication;
 import io.kringle.Retention;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -179,9 +180,15 @@ public interface Ledgers {
    * @param position present if the item comes from an outbox; it replaces the key
    * @param upload the upload whose chunks the item adopts, or 0. They count towards its size, and
    *     are retained as long as it is
+   * @param fingerprint if it {@linkplain RequestKey#differ differs} from that of an earlier item
+   *     with the key, the append fails with {@code INVALID}
    */
   record NewItem(
-      Bytes payload, Optional<String> key, Optional<OutboxPosition> position, long upload) {
+      Bytes payload,
+      Optional<String> key,
+      Optional<OutboxPosition> position,
+      long upload,
+      long fingerprint) {
     /** Returns a plain item. */
     public static NewItem of(Bytes payload) {
       return of(payload, Optional.empty());
@@ -189,17 +196,22 @@ public interface Ledgers {
 
     /** Returns an item with an optional idempotency key. */
     public static NewItem of(Bytes payload, Optional<String> key) {
-      return new NewItem(payload, key, Optional.empty(), 0);
+      return of(payload, key, RequestKey.UNCHECKED);
+    }
+
+    /** Returns an item whose key may not be reused for another payload. */
+    public static NewItem of(Bytes payload, Optional<String> key, long fingerprint) {
+      return new NewItem(payload, key, Optional.empty(), 0, fingerprint);
     }
 
     /** Returns an item from an outbox. */
     public static NewItem of(Bytes payload, OutboxPosition position) {
-      return new NewItem(payload, Optional.empty(), Optional.of(position), 0);
+      return new NewItem(payload, Optional.empty(), Optional.of(position), 0, RequestKey.UNCHECKED);
     }
 
     /** Returns a copy whose payload has been uploaded in chunks, and is replaced by a manifest. */
     public NewItem uploaded(Bytes manifest, long number) {
-      return new NewItem(manifest, key, position, number);
+      return new NewItem(manifest, key, position, number, fingerprint);
     }
   }
 

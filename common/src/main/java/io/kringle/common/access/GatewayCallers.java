@@ -63,8 +63,7 @@ public final class GatewayCallers {
     if (token.equals(FairShare.ANONYMOUS)) {
       return operation.get();
     }
-    resources.forEach(resource -> begin(resource, token));
-    Runnable end = () -> resources.forEach(resource -> end(resource, token));
+    Runnable end = begin(token, resources);
     boolean hasStarted = false;
     try {
       CompletionStage<T> result = operation.get();
@@ -78,12 +77,21 @@ public final class GatewayCallers {
     }
   }
 
-  private synchronized void begin(String resource, String token) {
+  /** Notes that a token changes some resources, until the result is run once. */
+  public Runnable begin(String token, List<String> resources) {
+    if (token.equals(FairShare.ANONYMOUS)) {
+      return () -> {};
+    }
+    resources.forEach(resource -> add(resource, token));
+    return () -> resources.forEach(resource -> remove(resource, token));
+  }
+
+  private synchronized void add(String resource, String token) {
     tokens.computeIfAbsent(resource, none -> new ArrayList<>()).add(token);
     isIdle = false;
   }
 
-  private synchronized void end(String resource, String token) {
+  private synchronized void remove(String resource, String token) {
     tokens.computeIfPresent(
         resource, (same, all) -> all.remove(token) && all.isEmpty() ? null : all);
     isIdle = tokens.isEmpty();

@@ -105,6 +105,35 @@ final class HandlerContractTest {
 
   @ParameterizedTest
   @MethodSource("cells")
+  void workThatWaitsInAStoppingProcessKeepsItsAttempt(WorkKind kind, Place place) {
+    try (Stage stage = stage(place)) {
+      AtomicBoolean hasBegun = new AtomicBoolean();
+      App first =
+          stage.start(
+              kind,
+              ONCE,
+              job -> {
+                hasBegun.set(true);
+                return Action.HANG;
+              });
+      List<String> jobs =
+          IntStream.range(0, 3 * WorkKind.CONCURRENCY).mapToObj(i -> "job" + i).toList();
+      jobs.forEach(
+          job -> {
+            var unused = kind.submit(stage.caller(), job, ONCE);
+          });
+      stage.await(hasBegun::get);
+      stage.start(kind, ONCE, this::succeed);
+
+      first.stop();
+
+      stage.await(() -> handled.containsAll(jobs));
+      assertThat(handled).containsExactlyInAnyOrderElementsOf(jobs);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("cells")
   void aProcessThatFinishesNothingIsNamedAndGetsNoMoreWork(WorkKind kind, Place place) {
     try (Stage stage = stage(place)) {
       List<String> stuck = new CopyOnWriteArrayList<>();

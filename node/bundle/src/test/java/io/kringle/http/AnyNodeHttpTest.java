@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kringle.DurableEntity;
+import io.kringle.EntityType;
 import io.kringle.Kringle;
 import io.kringle.common.RequestKey;
 import io.kringle.fixtures.GatewayFixture;
@@ -22,6 +24,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -51,6 +54,17 @@ final class AnyNodeHttpTest {
     while (NODES.size() < 3) {
       NODES.add(
           Kringle.builder().http("127.0.0.1:0").seeds(NODES.get(0).endpoint()).startAndWait());
+    }
+    EntityType<byte[], byte[]> type = EntityType.of("echo", byte[].class, byte[].class);
+    for (Kringle node : NODES) {
+      node.services().service("echo").deduplicated(Duration.ofHours(1)).handle(body -> body);
+      node.entities()
+          .register(
+              DurableEntity.of(
+                  type,
+                  byte[].class,
+                  new byte[0],
+                  (state, command, effect) -> effect.persist(command).reply(command)));
     }
   }
 
@@ -184,6 +198,9 @@ final class AnyNodeHttpTest {
       value = {
         "PUT /v1/kv/reused | one | two",
         "POST /v1/queues/reused/tasks | one | two",
+        "POST /v1/topics/reused | one | two",
+        "POST /v1/services/echo/reused | one | two",
+        "POST /v1/entities/echo/reused | one | two",
         "POST /v1/transactions | {'then': [{'put': 'r', 'value': '1'}]} | {'then': [{'put': 'r',"
             + " 'value': '2'}]}"
       })
@@ -194,6 +211,29 @@ final class AnyNodeHttpTest {
 
     assertThat(reused.statusCode()).isEqualTo(400);
     assertThat(reused.body()).contains(RequestKey.REUSED);
+    assertThat(once("k", line, first).statusCode()).isLessThan(300);
+  }
+
+  @Test
+  void aReusedKeyFailsOnlyItsOwnMessageOfABatch() {
+    String batch =
+        "{'messages': [{'key': 'a', 'value': '1'}, {'key': 'a', 'value': '2'}, {'key': 'b',"
+            + " 'value': '3'}]}";
+
+    for (int i = 0; i < 2; i++) {
+      JsonNode results = GatewayFixture.json(send("POST /v1/topics/mixed/batch", batch));
+
+      assertThat(results.findValues("status")).map(JsonNode::asInt).containsExactly(202, 400, 202);
+      assertThat(results.findValues("sequence")).map(JsonNode::asInt).containsExactly(1, 2);
+    }
+  }
+
+  @Test
+  void javaGetsTheFirstResultOfAKeyWhateverItsPayload() {
+    once("k", "POST /v1/topics/shared", "one");
+
+    assertThat(NODES.get(0).topics().publishOnce("shared", "k", new byte[1]).await().sequence())
+        .isEqualTo(1);
   }
 
   @Test

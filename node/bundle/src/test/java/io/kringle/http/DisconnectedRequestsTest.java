@@ -52,7 +52,7 @@ class DisconnectedRequestsTest {
           "the node answers it at once",
           "/(|console.*|webrtc.*|.*z|metrics|v1/(whoami|ring|openapi.json|peers|peers/[^/]*))",
           "it opens or serves a stream, which ends with its connection",
-          "/v1/(watch|work/.*|webrtc/.*|.*/ack|.*/work|.*/commands|services/[^/]*)",
+          "/v1/(watch|work/.*|webrtc/.*|.*/work|.*/commands|services/[^/]*)",
           "it keeps or frees a lease",
           "/v1/leases/.lease./.fence.(/renew)?");
 

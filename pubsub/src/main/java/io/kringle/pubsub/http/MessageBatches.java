@@ -3,7 +3,6 @@ package io.kringle.pubsub.http;
 import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.Headers;
-import io.kringle.KringleTopics;
 import io.kringle.PublishResult;
 import io.kringle.http.model.ProblemJson;
 import io.kringle.http.route.ProblemException;
@@ -11,6 +10,7 @@ import io.kringle.http.route.Request;
 import io.kringle.http.route.RequestJson;
 import io.kringle.http.route.Responses;
 import io.kringle.http.server.Response;
+import io.kringle.pubsub.KeyedPublications;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,17 +49,13 @@ final class MessageBatches {
       payloads.add(
           RequestJson.bytes("messages[" + payloads.size() + "]", each.value(), each.base64()));
     }
-    KringleTopics topics = request.node().topics();
+
     List<CompletableFuture<TopicJson.Result>> results = new ArrayList<>();
     for (byte[] payload : payloads) {
       Optional<String> key = messages.get(results.size()).key();
-      CompletionStage<PublishResult> published =
-          key.isPresent()
-              ? topics.publishOnce(topic, key.get(), payload, headers)
-              : topics.publish(topic, payload, headers);
       results.add(
           request
-              .cancelOnDisconnect(published)
+              .cancelOnDisconnect(publishOne(request, topic, key, payload, headers))
               .thenApply(
                   done ->
                       new TopicJson.Result(
@@ -73,6 +69,16 @@ final class MessageBatches {
             .thenApply(
                 done ->
                     new TopicJson.Results(results.stream().map(CompletableFuture::join).toList())));
+  }
+
+  static CompletionStage<PublishResult> publishOne(
+      Request request, String topic, Optional<String> key, byte[] payload, Headers headers) {
+    return key.isPresent()
+        ? request
+            .node()
+            .feature(KeyedPublications.class)
+            .publishChecked(topic, key.get(), payload, headers)
+        : request.node().topics().publish(topic, payload, headers);
   }
 
   private static TopicJson.Result failed(Throwable thrown) {

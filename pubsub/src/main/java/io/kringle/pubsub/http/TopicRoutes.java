@@ -217,14 +217,10 @@ public final class TopicRoutes implements RouteProvider {
   private static CompletionStage<Response> publish(Request request, String topic) {
     Optional<String> key = IdempotencyKey.text(request);
     Headers headers = request.messageHeaders();
-    KringleTopics topics = request.node().topics();
     return request
         .read(
             KringleTopics.MAX_MESSAGE_BYTES,
-            payload ->
-                key.isPresent()
-                    ? topics.publishOnce(topic, key.get(), payload, headers)
-                    : topics.publish(topic, payload, headers))
+            payload -> MessageBatches.publishOne(request, topic, key, payload, headers))
         .thenApply(published -> json(202, published));
   }
 

@@ -12,6 +12,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.node.spi.Envelope;
 import io.kringle.node.spi.HealthReport;
@@ -174,6 +175,16 @@ public final class Topics implements TopicOperations {
   @Override
   public void publish(
       String topic, Optional<String> once, Bytes payload, Consumer<Result<PublishResult>> done) {
+    publish(topic, once, RequestKey.UNCHECKED, payload, done);
+  }
+
+  /** Publishes a message, but fails if its key was used with another fingerprint. */
+  public void publish(
+      String topic,
+      Optional<String> once,
+      long fingerprint,
+      Bytes payload,
+      Consumer<Result<PublishResult>> done) {
     if (!isName(topic, done)) {
       return;
     }
@@ -181,7 +192,7 @@ public final class Topics implements TopicOperations {
       String violation = "the key of a message must have 1 to " + MAX_KEY_LENGTH + " characters";
       context.fail(done, Failure.Kind.INVALID, violation);
     } else {
-      append(topic, NewItem.of(payload, once), done);
+      append(topic, NewItem.of(payload, once, fingerprint), done);
     }
   }
 

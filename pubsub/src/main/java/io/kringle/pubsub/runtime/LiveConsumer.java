@@ -79,6 +79,14 @@ abstract class LiveConsumer {
   /** Returns whether the node must close this consumer before it stops. */
   abstract boolean commitsOnClose();
 
+  /** Starts no further messages that another process can handle, because the node stops. */
+  void drain() {}
+
+  /** Hands back the messages that another process can handle. Completes within seconds. */
+  CompletionStage<Void> reclaim() {
+    return CompletableFuture.completedFuture(null);
+  }
+
   final KringleFuture<Void> open() {
     return connect().onLoop().thenRun(() -> topics.consumers().add(this));
   }

@@ -14,9 +14,12 @@ import io.kringle.pubsub.Rejection;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.protocol.admin.TopicIndex;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -26,12 +29,16 @@ import java.util.function.Consumer;
  * restart of the node; unacknowledged messages are then redelivered to it or to another member.
  */
 final class LiveMembership extends LiveConsumer implements GroupMembership {
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
+
   private final String group;
   private final GroupOptions options;
   private final Executor workers;
 
   /** When the running calls of the handler began, including those of a previous stack. */
   private final Map<Long, Long> running = new ConcurrentHashMap<>();
+
+  private volatile boolean isDraining;
 
   LiveMembership(
       LiveTopics topics, String topic, String group, TopicHandler handler, GroupOptions options) {
@@ -62,6 +69,20 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
   @Override
   boolean commitsOnClose() {
     return false;
+  }
+
+  @Override
+  void drain() {
+    isDraining = true;
+  }
+
+  /** The group would take a member that just vanishes for lost, and blame one of its messages. */
+  @Override
+  CompletionStage<Void> reclaim() {
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    after(STOP_TIMEOUT, () -> over.complete(null));
+    var unused = disconnect().onLoop().whenComplete((left, failure) -> over.complete(null));
+    return over;
   }
 
   @Override
@@ -118,6 +139,7 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
     private void run(long sequence) {
       while (waiting.containsKey(sequence)
           && !isClosed()
+          && !isDraining
           && running.putIfAbsent(sequence, calls.nanos()) == null) {
         try {
           Optional.ofNullable(waiting.remove(sequence)).ifPresent(Runnable::run);

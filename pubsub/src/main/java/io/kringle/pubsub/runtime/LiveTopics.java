@@ -21,6 +21,7 @@ import io.kringle.TopicSubscription;
 import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
@@ -33,6 +34,7 @@ import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.node.spi.observe.ApiOperation;
 import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.KeyedPublications;
 import io.kringle.pubsub.TopicListing;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.IndexMessage;
@@ -46,6 +48,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -55,7 +59,7 @@ import java.util.stream.Stream;
 /** Implements {@link KringleTopics} by passing each call to the node's event loop. */
 record LiveTopics(
     CallQueue calls, Handlers handlers, PayloadTypes types, Set<LiveConsumer> consumers)
-    implements KringleTopics, TopicListing, OutboxReceivers.Topics {
+    implements KringleTopics, TopicListing, KeyedPublications, OutboxReceivers.Topics {
   private static final Lane PUBLICATIONS = Lane.of("publish");
 
   LiveTopics(CallQueue calls, Handlers handlers, PayloadTypes types) {
@@ -109,8 +113,26 @@ record LiveTopics(
         () -> publish(topic, Optional.of(Arguments.key(key)), Arguments.copy(payload), headers));
   }
 
+  @Override
+  public KringleFuture<PublishResult> publishChecked(
+      String topic, String key, byte[] payload, Headers headers) {
+    return calls.validating(
+        () ->
+            publish(
+                topic,
+                Optional.of(Arguments.key(key)),
+                RequestKey.fingerprintOf(payload),
+                Arguments.copy(payload),
+                headers));
+  }
+
   KringleFuture<PublishResult> publish(
       String topic, Optional<String> once, Bytes payload, Headers headers) {
+    return publish(topic, once, RequestKey.UNCHECKED, payload, headers);
+  }
+
+  private KringleFuture<PublishResult> publish(
+      String topic, Optional<String> once, long fingerprint, Bytes payload, Headers headers) {
     Arguments.topic(topic);
     once.ifPresent(key -> Names.checkEncodable("the key of a message", key));
     return send(
@@ -120,7 +142,7 @@ record LiveTopics(
         headers,
         (stack, stored, done) -> {
           TopicsLayer.admin(stack).index().addTopic(topic);
-          TopicsLayer.topics(stack).publish(topic, once, stored, done);
+          stack.layer(TopicsLayer.class).topics().publish(topic, once, fingerprint, stored, done);
         });
   }
 
@@ -325,6 +347,17 @@ record LiveTopics(
     List.copyOf(consumers).stream()
         .filter(LiveConsumer::commitsOnClose)
         .forEach(LiveConsumer::disconnect);
+  }
+
+  void drain() {
+    List.copyOf(consumers).forEach(LiveConsumer::drain);
+  }
+
+  CompletionStage<Void> reclaim() {
+    return CompletableFuture.allOf(
+        List.copyOf(consumers).stream()
+            .map(each -> each.reclaim().toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   /** Resumes the consumers after a restart of the node, in the order in which they were opened. */

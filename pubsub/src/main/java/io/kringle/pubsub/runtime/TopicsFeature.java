@@ -12,6 +12,7 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.OutboxReceivers;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.pubsub.KeyedPublications;
 import io.kringle.pubsub.TopicListing;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.TopicWireNumbers;
@@ -21,6 +22,8 @@ import io.kringle.pubsub.protocol.Topics;
 import io.kringle.ring.Schema;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** Installs topics and broadcasts in a node. */
 public final class TopicsFeature implements Feature {
@@ -48,7 +51,8 @@ public final class TopicsFeature implements Feature {
 
   @Override
   public List<Class<?>> onDemandApis() {
-    return List.of(KringleTopics.class, TopicListing.class, KringleBroadcasts.class);
+    return List.of(
+        KringleTopics.class, TopicListing.class, KeyedPublications.class, KringleBroadcasts.class);
   }
 
   @Override
@@ -87,6 +91,8 @@ public final class TopicsFeature implements Feature {
           topics,
           TopicListing.class,
           topics,
+          KeyedPublications.class,
+          topics,
           OutboxReceivers.Topics.class,
           topics,
           KringleBroadcasts.class,
@@ -108,6 +114,17 @@ public final class TopicsFeature implements Feature {
       metrics
           .gauge("api.subscriptions", topics.consumers().size())
           .counter("handlers.broadcasts.dropped", broadcasts.dropped().get());
+    }
+
+    @Override
+    public CompletionStage<Void> drain() {
+      topics.drain();
+      return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletionStage<Void> reclaim() {
+      return topics.reclaim();
     }
 
     @Override

@@ -228,7 +228,7 @@ final class TopicsHttpTest extends GatewayFixture {
 
   @Test
   void idempotencyKeyDeduplicatesPublish() throws IOException, InterruptedException {
-    for (String text : List.of("one", "one again")) {
+    for (String text : List.of("one", "one")) {
       HttpResponse<String> published =
           send(
               at("/v1/topics/once")

@@ -2,6 +2,7 @@ package io.kringle.replication.ledgers;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.FairShare;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers.NewItem;
@@ -99,13 +100,26 @@ final class AppendLane {
     }
     LedgerMessage.Add add =
         new LedgerMessage.Add(
-            ledger, ops, payloads, 0, FairShare.ANONYMOUS, items.get(0).item().upload(), positions);
+            ledger,
+            ops,
+            payloads,
+            0,
+            FairShare.ANONYMOUS,
+            items.get(0).item().upload(),
+            positions,
+            fingerprints(items));
     String token = client.node.callers.ofRequest.apply(add);
     client.execute(
         ledger.id(),
         add.chargedTo(token),
         items.get(0).deadline(),
         result -> onReply(items, result));
+  }
+
+  private static List<Long> fingerprints(List<Waiting> items) {
+    return items.stream().allMatch(each -> each.item().fingerprint() == RequestKey.UNCHECKED)
+        ? List.of()
+        : items.stream().map(each -> each.item().fingerprint()).toList();
   }
 
   /** Takes the next batch, of at least one item. */

@@ -271,7 +271,9 @@ public final class LedgerLeader implements LeaderDuty {
       int position = i;
       OpId op = add.ops().get(i);
       Consumer<Reply> callback = reply -> replies.take(position, reply);
-      if (operations.containsKey(op)) {
+      if (named.isReused(i)) {
+        callback.accept(new DataReply.NotNext(true));
+      } else if (operations.containsKey(op)) {
         operations.merge(op, callback, Consumer::andThen);
       } else if (!proposals.takeOver(operation(op, id), callback)) {
         Optional<Reply> reply = found.get().sequenceOf(op).map(duplicate::apply);
@@ -323,7 +325,8 @@ public final class LedgerLeader implements LeaderDuty {
         || refusal.isPresent()
         || !before.hasNext(count)
         || isChunked != upload.isPresent()) {
-      Reply reply = before == null ? NotLeader.UNKNOWN : refusal.orElseGet(DataReply.NotNext::new);
+      Reply reply =
+          before == null ? NotLeader.UNKNOWN : refusal.orElse(new DataReply.NotNext(false));
       operations.values().forEach(done -> done.accept(reply));
       return;
     }
@@ -527,7 +530,7 @@ public final class LedgerLeader implements LeaderDuty {
     private int open;
 
     AppendReplies(int items, Consumer<Reply> done) {
-      this.replies = new ArrayList<>(Collections.nCopies(items, new DataReply.NotNext()));
+      this.replies = new ArrayList<>(Collections.nCopies(items, new DataReply.NotNext(false)));
       this.done = done;
       this.open = items;
     }

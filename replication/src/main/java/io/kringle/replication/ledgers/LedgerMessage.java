@@ -3,6 +3,7 @@ package io.kringle.replication.ledgers;
 import io.kringle.Retention;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.common.RequestKey;
 import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Grant;
 import io.kringle.replication.LedgerEpochs;
@@ -57,6 +58,7 @@ public sealed interface LedgerMessage extends ClientMessage {
    * @param token the {@linkplain Grant#label label} of the token for which a member sends it
    * @param upload the upload that the only item adopts, or {@link #NO_UPLOAD}
    * @param positions those of the items that come from an outbox
+   * @param fingerprints one per payload, or none if all are {@link RequestKey#UNCHECKED}
    */
   record Add(
       LedgerName name,
@@ -65,7 +67,8 @@ public sealed interface LedgerMessage extends ClientMessage {
       long born,
       String token,
       long upload,
-      List<OutboxPosition.InBatch> positions)
+      List<OutboxPosition.InBatch> positions,
+      @io.kringle.ring.Added List<Long> fingerprints)
       implements LedgerMessage, ByName, Mutation, SentOnce {
     public static final long NO_UPLOAD = 0;
 
@@ -77,6 +80,7 @@ public sealed interface LedgerMessage extends ClientMessage {
       FieldRanges.items(ops, payloads);
       Grant.checkLabel(token);
       positions = Ranges.atMost("the positions", ops.size(), positions);
+      fingerprints = Ranges.atMost("the fingerprints", ops.size(), fingerprints);
       if (upload != NO_UPLOAD) {
         Ranges.atMost("the items that adopt an upload", 1, ops);
       }
@@ -84,23 +88,28 @@ public sealed interface LedgerMessage extends ClientMessage {
 
     /** Creates a request for items without chunks. */
     public Add(LedgerName name, List<OpId> ops, List<Bytes> payloads, long born, String token) {
-      this(name, ops, payloads, born, token, NO_UPLOAD, List.of());
+      this(name, ops, payloads, born, token, NO_UPLOAD, List.of(), List.of());
     }
 
     /** Returns this request in the name of a token. */
     public Add chargedTo(String label) {
       return label.equals(token)
           ? this
-          : new Add(name, ops, payloads, born, label, upload, positions);
+          : new Add(name, ops, payloads, born, label, upload, positions, fingerprints);
     }
 
     @Override
     public Add bornAt(long applied) {
-      return new Add(name, ops, payloads, Math.max(born, applied), token, upload, positions);
+      return new Add(
+          name, ops, payloads, Math.max(born, applied), token, upload, positions, fingerprints);
     }
 
     Optional<OutboxPosition> positionOf(int item) {
       return OutboxPosition.InBatch.find(positions, item);
+    }
+
+    long fingerprintOf(int item) {
+      return item < fingerprints.size() ? fingerprints.get(item) : RequestKey.UNCHECKED;
     }
 
     /** Returns the size of the payloads and the positions. */

@@ -1,6 +1,7 @@
 package io.kringle.replication.ledgers;
 
 import io.kringle.common.Deduplication;
+import io.kringle.common.RequestKey;
 import io.kringle.replication.OutboxPosition;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.ledgers.LedgerMessage.Add;
@@ -72,6 +73,22 @@ final class LedgerReceipts {
       this.id = id;
     }
 
+    private Optional<LedgerItems.Receipt> find(String row) {
+      return Optional.ofNullable(staged.get(row)).or(() -> proposed.receipt(id, row));
+    }
+
+    /** Returns whether an item has the idempotency key of an item with another payload. */
+    boolean isReused(int item) {
+      OpId key = add.ops().get(item);
+      long fingerprint = add.fingerprintOf(item);
+      return fingerprint != RequestKey.UNCHECKED
+          && key.isNamed()
+          && find(StorageKeys.ofReceipt(id, key, false))
+              .filter(known -> RequestKey.differ(known.fingerprint(), fingerprint))
+              .flatMap(known -> proposed.head(id).filter(head -> !head.isDeleted(known.sequence())))
+              .isPresent();
+    }
+
     /**
      * Stages the receipt of a named item, or returns the reply if it must not be appended.
      *
@@ -83,8 +100,7 @@ final class LedgerReceipts {
       OpId key = keyOf(add.ops().get(item), position);
       String row = StorageKeys.ofReceipt(id, key, position.isPresent());
       LedgerHead head = proposed.head(id).orElse(null);
-      LedgerItems.Receipt known =
-          staged.containsKey(row) ? staged.get(row) : proposed.receipt(id, row).orElse(null);
+      LedgerItems.Receipt known = find(row).orElse(null);
       if (head == null || known == null) {
         return Optional.of(ClientMessage.NotLeader.UNKNOWN);
       }
@@ -97,7 +113,7 @@ final class LedgerReceipts {
       }
       return switch (verdict) {
         case DUPLICATE -> Optional.of(duplicate.apply(known.sequence()));
-        case STALE -> Optional.of(new DataReply.NotNext());
+        case STALE -> Optional.of(new DataReply.NotNext(false));
         case NEW -> {
           Duration lifetime =
               position.isPresent() ? OutboxPosition.CURSOR_LIFETIME : Deduplication.MIN_WINDOW;
@@ -109,7 +125,8 @@ final class LedgerReceipts {
                   key,
                   head.last() + 1 + earlier,
                   expires,
-                  position.map(OutboxPosition::cursor)));
+                  position.map(OutboxPosition::cursor),
+                  add.fingerprintOf(item)));
           yield Optional.empty();
         }
       };

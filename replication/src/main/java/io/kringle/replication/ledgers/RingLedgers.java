@@ -5,6 +5,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
@@ -124,9 +125,11 @@ public final class RingLedgers implements Ledgers {
   }
 
   private static Result<Appended> appended(Reply reply, NewItem item) {
-    if (!(reply instanceof DataReply.NotNext)) {
+    if (!(reply instanceof DataReply.NotNext rejection)) {
       return OperationClient.as(
           Added.class, added -> new Appended(added.sequence(), added.audience()), reply);
+    } else if (rejection.isKeyReused()) {
+      return Result.failed(Failure.Kind.INVALID, RequestKey.REUSED);
     } else if (item.upload() != LedgerMessage.Add.NO_UPLOAD) {
       return Result.failed(Failure.Kind.UNAVAILABLE, "the chunks of the item have expired; retry");
     } else if (item.position().isPresent()) {

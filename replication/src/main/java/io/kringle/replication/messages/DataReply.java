@@ -104,7 +104,7 @@ public sealed interface DataReply extends ClientMessage.Reply {
 
   /**
    * Rejects an append without effect, because its ledger has no next number, no longer has its
-   * chunks, or knows a later version of its outbox.
+   * chunks, knows a later version of its outbox, or has another item with its idempotency key.
    */
-  record NotNext() implements DataReply, MutationReply {}
+  record NotNext(@io.kringle.ring.Added boolean isKeyReused) implements DataReply, MutationReply {}
 }

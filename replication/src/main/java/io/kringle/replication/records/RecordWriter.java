@@ -1,6 +1,7 @@
 package io.kringle.replication.records;
 
 import io.kringle.WriteCondition;
+import io.kringle.common.FairShare;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -47,8 +48,10 @@ public final class RecordWriter {
         done);
   }
 
-  private static Proposals.Demand demand(Write write) {
+  /** An entity without a state must be able to empty its outbox, which it does for no token. */
+  private static Proposals.Demand demand(Write write, String token) {
     return write.value().isPresent()
+            || (write.is(Edit.Attach.class) && !token.equals(FairShare.ANONYMOUS))
             || write.is(Edit.Increment.class)
             || write.is(Edit.RaiseFence.class)
         ? Proposals.Demand.DATA
@@ -131,7 +134,10 @@ public final class RecordWriter {
         onLocked(record);
         return;
       }
-      reply = reply.isPresent() ? reply : proposals.refusal(demand(write), request.token(), 1);
+      reply =
+          reply.isPresent()
+              ? reply
+              : proposals.refusal(demand(write, request.token()), request.token(), 1);
       if (reply.isPresent()) {
         accept(reply.get());
       } else {
@@ -168,7 +174,7 @@ public final class RecordWriter {
       WriteOutcome outcome = record.evaluate(write, now);
       int repeated = record.write(request, write, outcome, now);
       records.receipts.note(record, write, outcome);
-      String payer = proposals.charge(demand(write), request.token(), 1, bytes);
+      String payer = proposals.charge(demand(write, request.token()), request.token(), 1, bytes);
       proposals.await(
           op, payer, bytes + repeated, () -> new DataReply.WriteReply(outcome, index), this);
     }

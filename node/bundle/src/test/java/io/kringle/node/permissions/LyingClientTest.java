@@ -28,6 +28,7 @@ import io.kringle.WriteCondition;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.CatalogShards;
+import io.kringle.blobs.protocol.BlobsLayer;
 import io.kringle.caches.messages.CacheKey;
 import io.kringle.caches.messages.CacheMessage;
 import io.kringle.common.Bytes;
@@ -35,6 +36,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage;
 import io.kringle.leases.messages.LeaseMessage;
@@ -69,6 +71,7 @@ import io.kringle.ring.Message;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.origin.Producer;
 import io.kringle.tasks.protocol.support.Partitions;
+import io.kringle.testing.RingInspector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -408,7 +411,8 @@ class LyingClientTest {
                 0,
                 FairShare.ANONYMOUS,
                 LedgerMessage.Add.NO_UPLOAD,
-                forged)));
+                forged,
+                List.of())));
     assertFails(
         Failure.Kind.REFUSED,
         liar.ask(
@@ -498,5 +502,40 @@ class LyingClientTest {
     ring.get(member.blobs().compareAndSetName(OWN, Optional.empty(), Optional.of(id.hex())));
     assertThat(ring.get(ring.client(grant(READ, OWN)).blobs().info(id.hex())).names())
         .containsExactly(OWN);
+  }
+
+  @Test
+  void theSourcesOfAForeignBlobStayUnknown() {
+    BlobId id = new BlobId(ring.get(Operations.put(member, "secret")).id());
+    RingInspector.stack(ring.ring, 0)
+        .layer(BlobsLayer.class)
+        .tracker()
+        .announce(id, true)
+        .start(peers -> {});
+    ring.run(Duration.ofSeconds(1));
+    Message list = new BlobMessage.ListPeers(id);
+
+    assertThat(value(ring.liar(grant(READ, "")).ask(list), BlobMessage.Peers.class).peers())
+        .isNotEmpty();
+    assertThat(value(ring.liar(grant(READ, OWN)).ask(list), BlobMessage.Peers.class).peers())
+        .isEmpty();
+  }
+
+  @Test
+  void failuresOfAForeignQueueDoNotEnterTheMetrics() {
+    Kringle client = ring.client(grant(Role.PUBLISH, OWN));
+
+    for (String queue : List.of(OWN + "mail", "secret")) {
+      ring.get(
+          client.tasks().queue(queue, String.class).enqueue("x").handle((task, denied) -> true));
+    }
+    ring.run(Duration.ofMinutes(1));
+
+    assertThat(
+            member.meters().find("kringle.operation").timers().stream()
+                .flatMap(timer -> timer.getId().getTags().stream())
+                .map(tag -> tag.getValue()))
+        .contains(OWN + "mail")
+        .doesNotContain("secret");
   }
 }

@@ -2,6 +2,9 @@ package io.kringle.node.permissions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.DurableEntity;
+import io.kringle.Entities;
+import io.kringle.EntityType;
 import io.kringle.Kringle;
 import io.kringle.StoreWrite;
 import io.kringle.blobs.runtime.MemoryEngine;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -123,6 +127,36 @@ final class SpaceSharesOfTokensTest {
     guarded.get(gateway.run(GREEDY, "kv/old", () -> node.store().delete("old")));
     use(-LIMIT / 10);
     guarded.get(store.apply("again"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"client, state", "client, task", "gateway, state", "gateway, task"})
+  void theEffectsOfAnEntityCountForItsHost(String via, String command) {
+    EntityType<String, String> type = EntityType.of("orders", String.class, String.class);
+    Kringle host = via.equals("client") ? guarded.client(GREEDY) : guarded.member();
+    var unused =
+        host.feature(GatewayCallers.class)
+            .begin(GREEDY.label(), List.of(GatewayCallers.hosting("orders")));
+    host.entities()
+        .register(
+            DurableEntity.of(
+                type,
+                String.class,
+                "",
+                (state, what, effect) ->
+                    switch (what) {
+                      case "state" -> effect.persist(VALUE);
+                      case "task" -> effect.enqueue("orders-" + effect.key(), String.class, VALUE);
+                      default -> effect.delete();
+                    }));
+    guarded.run(Duration.ofSeconds(5));
+    Entities<String, String> orders = guarded.member().entities().of(type);
+
+    assertThat(untilRejected(name -> orders.ref(name).tell(command)))
+        .contains("'greedy' (greedy-id) has had its share");
+
+    guarded.get(guarded.client(grant("modest")).store().put("modest", VALUE));
+    guarded.get(orders.ref("name0").tell("delete"));
   }
 
   @Test

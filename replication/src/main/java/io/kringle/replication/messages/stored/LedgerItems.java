@@ -3,6 +3,7 @@ package io.kringle.replication.messages.stored;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.replication.OutboxPosition;
+import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import java.util.List;
 import java.util.Optional;
@@ -63,12 +64,18 @@ public record LedgerItems(
    * @param sequence the number of the item
    * @param expires the arc's time from which the sweep may remove this row
    * @param cursor present for the sender of an outbox
+   * @param fingerprint tells a retry from another use of the key
    */
   public record Receipt(
-      long index, OpId key, long sequence, long expires, Optional<OutboxPosition.Cursor> cursor)
+      long index,
+      OpId key,
+      long sequence,
+      long expires,
+      Optional<OutboxPosition.Cursor> cursor,
+      @Added(omitZero = true) long fingerprint)
       implements Stored {
     /** Stands for a missing row. */
-    public static final Receipt NONE = new Receipt(0, new OpId(0, 0), 0, 0, Optional.empty());
+    public static final Receipt NONE = new Receipt(0, new OpId(0, 0), 0, 0, Optional.empty(), 0);
 
     public String storageKey(Id ledger) {
       return StorageKeys.ofReceipt(ledger, key, cursor.isPresent());
@@ -76,13 +83,18 @@ public record LedgerItems(
 
     /** Returns a copy for another log entry. */
     public Receipt at(long entry) {
-      return new Receipt(entry, key, sequence, expires, cursor);
+      return new Receipt(entry, key, sequence, expires, cursor, fingerprint);
     }
 
     /** Returns a copy for a restore into an arc whose clock is ahead by this much. */
     public Receipt restored(long shift) {
       return new Receipt(
-          0, key, sequence, expires + shift, cursor.map(OutboxPosition.Cursor::restored));
+          0,
+          key,
+          sequence,
+          expires + shift,
+          cursor.map(OutboxPosition.Cursor::restored),
+          fingerprint);
     }
   }
 

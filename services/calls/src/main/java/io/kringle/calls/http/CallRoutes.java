@@ -9,7 +9,7 @@ import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 
 import io.kringle.CallOptions;
-import io.kringle.KringleServices;
+import io.kringle.calls.KeyedCalls;
 import io.kringle.http.model.ServiceErrorJson;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Body;
@@ -56,10 +56,9 @@ public final class CallRoutes implements RouteProvider {
     Optional<String> id = IdempotencyKey.text(request);
     CallOptions timeout = CallOptions.timeout(request.timeout()).headers(request.messageHeaders());
     CallOptions options = id.map(timeout::idempotencyKey).orElse(timeout);
-    KringleServices services = request.node().services();
+    KeyedCalls calls = request.node().feature(KeyedCalls.class);
     return request
-        .read(
-            body -> services.service(service, byte[].class, byte[].class).call(key, body, options))
+        .read(body -> calls.call(service, key, body, options))
         .thenApply(Responses::bytes)
         .exceptionally(Responses::callFailure);
   }

@@ -3,6 +3,7 @@ package io.kringle.calls.messages;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.replication.service.LeaderRequest;
+import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 
@@ -19,7 +20,8 @@ public sealed interface IdempotencyMessage extends Message {
    * @param isIdempotent whether the request may be handled again if its node is lost
    * @param keepMillis the time for which the request is stored if no response follows
    */
-  record Begin(String request, long token, boolean isIdempotent, long keepMillis)
+  record Begin(
+      String request, long token, boolean isIdempotent, long keepMillis, @Added long fingerprint)
       implements IdempotencyMessage, LeaderRequest<Verdict> {}
 
   /** Repeats a {@link Begin} while the handler runs. */
@@ -59,7 +61,13 @@ public sealed interface IdempotencyMessage extends Message {
    * @param time when it began or ended, by the arc's clock
    */
   record RequestRecord(
-      long token, boolean isOver, long until, boolean isWithdrawn, long time, UnknownFields unknown)
+      long token,
+      boolean isOver,
+      long until,
+      boolean isWithdrawn,
+      long time,
+      @Added long fingerprint,
+      UnknownFields unknown)
       implements IdempotencyMessage {}
 
   /** A stored response. It is separate because all {@link RequestRecord}s are loaded together. */

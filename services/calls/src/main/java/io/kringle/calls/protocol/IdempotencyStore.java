@@ -70,6 +70,8 @@ public final class IdempotencyStore implements Layer {
    * @param keep the time for which the response is stored
    * @param isIdempotent whether another node may handle the request if the first is lost
    * @param within the caller's timeout
+   * @param fingerprint if it {@linkplain RequestKey#differ differs} from that of the known request,
+   *     this one fails with {@code INVALID}
    */
-  public record Policy(Duration keep, boolean isIdempotent, Duration within) {}
+  public record Policy(Duration keep, boolean isIdempotent, Duration within, long fingerprint) {}
 }

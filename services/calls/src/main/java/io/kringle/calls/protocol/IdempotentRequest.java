@@ -54,7 +54,8 @@ final class IdempotentRequest {
             Id.ofKey(name).toString(),
             world.random().nextLong(),
             memory.isIdempotent(),
-            memory.keep().toMillis());
+            memory.keep().toMillis(),
+            memory.fingerprint());
     this.handler = handler;
     this.done = done;
     this.until = world.now() + memory.within().toNanos();

@@ -7,8 +7,10 @@ import io.kringle.calls.messages.IdempotencyMessage.Completed;
 import io.kringle.calls.messages.IdempotencyMessage.HandlerLost;
 import io.kringle.calls.messages.IdempotencyMessage.RequestRecord;
 import io.kringle.calls.messages.IdempotencyMessage.Verdict;
+import io.kringle.common.Bytes;
 import io.kringle.common.Deduplication;
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.LeaderMemory;
@@ -50,6 +52,10 @@ final class ResponseCollection implements ServiceState {
   private static final int ENTRY_BYTES = 192;
   private static final String REQUEST = "q";
   private static final String ANSWER = "a";
+  private static final Verdict REUSED =
+      new Completed(
+          new IdempotencyMessage.Response(
+              false, Bytes.EMPTY, Failure.Kind.INVALID, RequestKey.REUSED, ""));
 
   private final ServiceContext context;
   private final CollectionView items;
@@ -120,6 +126,8 @@ final class ResponseCollection implements ServiceState {
         || isOld(begin.request(), known)
         || (known.isWithdrawn() && known.token() != begin.token())) {
       take(begin, open);
+    } else if (RequestKey.differ(known.fingerprint(), begin.fingerprint())) {
+      open.respond(REUSED);
     } else if (known.isOver()) {
       open.respond(stored(begin.request()));
     } else if (known.token() == begin.token()) {
@@ -168,7 +176,14 @@ final class ResponseCollection implements ServiceState {
             .map(RequestRecord::unknown)
             .orElse(UnknownFields.NONE);
     RequestRecord taken =
-        new RequestRecord(begin.token(), false, now() + begin.keepMillis(), false, now(), unknown);
+        new RequestRecord(
+            begin.token(),
+            false,
+            now() + begin.keepMillis(),
+            false,
+            now(),
+            begin.fingerprint(),
+            unknown);
     batch.put(REQUEST + begin.request(), taken);
     batch.markAddsData();
     Optional<Failure> refusal = items.change(batch);
@@ -257,7 +272,14 @@ final class ResponseCollection implements ServiceState {
   private void keep(Complete end, RequestRecord known, OpenRequest<Verdict> open) {
     long until = now() + end.keepMillis();
     RequestRecord over =
-        new RequestRecord(known.token(), true, until, end.isWithdrawn(), now(), known.unknown());
+        new RequestRecord(
+            known.token(),
+            true,
+            until,
+            end.isWithdrawn(),
+            now(),
+            known.fingerprint(),
+            known.unknown());
     WriteBatch batch = items.batch();
     batch.put(REQUEST + end.request(), over);
     if (!end.isWithdrawn()) {

@@ -4,6 +4,7 @@ import io.kringle.KringleService;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -25,6 +26,7 @@ sealed interface CallMessage extends Message {
    * @param sentNanos the caller's monotonic clock when it sent the request
    * @param resetsClock whether the receiver has wrongly reported the request as {@link Expired}
    * @param isForMember whether only the node with the addressed id may handle the request
+   * @param fingerprint tells a retry from another use of the id
    */
   record ServiceRequest(
       String service,
@@ -38,7 +40,8 @@ sealed interface CallMessage extends Message {
       long number,
       long sentNanos,
       boolean resetsClock,
-      boolean isForMember)
+      boolean isForMember,
+      @Added(omitZero = true) long fingerprint)
       implements CallMessage {
     public ServiceRequest {
       Ranges.within("withinMillis", withinMillis, 1, Duration.ofDays(3_650).toMillis());
@@ -50,7 +53,19 @@ sealed interface CallMessage extends Message {
     ServiceRequest to(long node, Duration left, long now, boolean reset) {
       long within = Math.max(1, left.toMillis());
       return new ServiceRequest(
-          service, payload, key, id, within, once, priority, node, number, now, reset, isForMember);
+          service,
+          payload,
+          key,
+          id,
+          within,
+          once,
+          priority,
+          node,
+          number,
+          now,
+          reset,
+          isForMember,
+          fingerprint);
     }
 
     /** Returns a copy for a host, which gets it from the owner of the key under a new number. */
@@ -68,7 +83,8 @@ sealed interface CallMessage extends Message {
           newNumber,
           now,
           reset,
-          false);
+          false,
+          fingerprint);
     }
 
     /** Returns the approximate number of bytes that the request occupies. */

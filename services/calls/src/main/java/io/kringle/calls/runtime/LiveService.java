@@ -8,6 +8,7 @@ import io.kringle.Names;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
 import io.kringle.common.Bytes;
+import io.kringle.common.RequestKey;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
@@ -80,17 +81,17 @@ record LiveService<Q, A>(
 
   @Override
   public KringleFuture<A> call(String key, Q request, CallOptions how) {
-    return services.calls().validating(() -> send(key, request, how));
+    return services.calls().validating(() -> send(key, request, how, RequestKey.UNCHECKED));
   }
 
-  private KringleFuture<A> send(String key, Q request, CallOptions how) {
+  KringleFuture<A> send(String key, Q request, CallOptions how, long fingerprint) {
     byte[] bytes = requests.write(Objects.requireNonNull(request, "the request is null"));
     Names.checkEncodable("the key", Arguments.key(key));
     OutgoingCall.Target target =
         new OutgoingCall.Target(Id.ofKey(key), Optional.of(key), name, false);
     OutgoingCall.Options sending =
         new OutgoingCall.Options(
-            how.timeout(), how.idempotencyKey(), how.priority(), how.headers());
+            how.timeout(), how.idempotencyKey(), how.priority(), how.headers(), fingerprint);
     return new OutgoingCall<>(services, target, Bytes.of(bytes), sending, answers).start();
   }
 }

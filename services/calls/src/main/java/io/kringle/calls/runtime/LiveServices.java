@@ -1,11 +1,13 @@
 package io.kringle.calls.runtime;
 
+import io.kringle.CallOptions;
 import io.kringle.Headers;
 import io.kringle.KringleFuture;
-import io.kringle.KringleService;
 import io.kringle.KringleServices;
 import io.kringle.Registration;
+import io.kringle.calls.KeyedCalls;
 import io.kringle.common.Bytes;
+import io.kringle.common.RequestKey;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
@@ -33,11 +35,11 @@ record LiveServices(
     ServiceCalls outgoing,
     OutgoingRequests requests,
     PayloadTypes types)
-    implements KringleServices, FeatureRuntime {
+    implements KringleServices, KeyedCalls, FeatureRuntime {
 
   @Override
   public Map<Class<?>, Object> apis() {
-    return Map.of(KringleServices.class, this);
+    return Map.of(KringleServices.class, this, KeyedCalls.class, this);
   }
 
   @Override
@@ -65,13 +67,25 @@ record LiveServices(
   }
 
   @Override
-  public <Q, A> KringleService<Q, A> service(String name, Class<Q> request, Class<A> answer) {
+  public <Q, A> LiveService<Q, A> service(String name, Class<Q> request, Class<A> answer) {
     return new LiveService<>(
         this,
         Objects.requireNonNull(name),
         types.of(request),
         types.of(answer),
         ServiceOptions.DEFAULT);
+  }
+
+  @Override
+  public KringleFuture<byte[]> call(
+      String service, String key, byte[] request, CallOptions options) {
+    long fingerprint =
+        options.idempotencyKey().isPresent()
+            ? RequestKey.fingerprintOf(request)
+            : RequestKey.UNCHECKED;
+    return calls.validating(
+        () ->
+            service(service, byte[].class, byte[].class).send(key, request, options, fingerprint));
   }
 
   Registration register(String service, ServiceOptions options, LocalHandlers.Handler answering) {
@@ -103,7 +117,11 @@ record LiveServices(
           Bytes payload = Arguments.copy(request);
           OutgoingCall.Options options =
               new OutgoingCall.Options(
-                  Arguments.timeout(timeout), Optional.empty(), 1, Headers.NONE);
+                  Arguments.timeout(timeout),
+                  Optional.empty(),
+                  1,
+                  Headers.NONE,
+                  RequestKey.UNCHECKED);
           return new OutgoingCall<>(this, target, payload, options, types.of(byte[].class)).start();
         });
   }

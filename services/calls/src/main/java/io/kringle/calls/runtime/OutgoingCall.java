@@ -39,7 +39,11 @@ final class OutgoingCall<A> {
 
   /** Like {@link io.kringle.CallOptions}, but with the longer timeouts of a call to an id. */
   record Options(
-      Duration timeout, Optional<String> idempotencyKey, int priority, Headers headers) {}
+      Duration timeout,
+      Optional<String> idempotencyKey,
+      int priority,
+      Headers headers,
+      long fingerprint) {}
 
   OutgoingCall(
       LiveServices services, Target target, Bytes payload, Options options, PayloadType<A> answer) {
@@ -105,7 +109,8 @@ final class OutgoingCall<A> {
         services.outgoing().nextNumber(),
         begun,
         false,
-        target.isMember());
+        target.isMember(),
+        options.fingerprint());
   }
 
   private Result<Bytes> received(

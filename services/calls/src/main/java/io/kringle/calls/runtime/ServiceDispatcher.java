@@ -307,7 +307,8 @@ final class ServiceDispatcher {
             new IdempotencyStore.Policy(
                 Duration.ofMillis(options.keepMillis()),
                 options.isIdempotent(),
-                Duration.ofMillis(within)),
+                Duration.ofMillis(within),
+                request.fingerprint()),
             given -> run(call, options, service, given),
             result -> respond(call, result));
   }

@@ -6,6 +6,7 @@ import io.kringle.calls.messages.IdempotencyMessage.Response;
 import io.kringle.calls.messages.IdempotencyMessage.Verdict;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -22,7 +23,7 @@ final class IdempotencyContractTest extends ServiceContract<Verdict> {
 
   @Override
   protected LeaderRequest<Verdict> command(Peer sender) {
-    return new Begin("resize", 1, false, KEEP_MILLIS);
+    return new Begin("resize", 1, false, KEEP_MILLIS, RequestKey.UNCHECKED);
   }
 
   @Override

@@ -27,7 +27,8 @@ final class IdempotencyStoreTest {
   private final Map<String, List<Integer>> handled = new HashMap<>();
 
   private static IdempotencyStore.Policy memory(boolean isIdempotent) {
-    return new IdempotencyStore.Policy(Duration.ofHours(1), isIdempotent, Duration.ofSeconds(30));
+    return new IdempotencyStore.Policy(
+        Duration.ofHours(1), isIdempotent, Duration.ofSeconds(30), 0);
   }
 
   /** Brings a request to a node, which takes so long to handle it. */
@@ -117,7 +118,7 @@ final class IdempotencyStoreTest {
   @Test
   void retentionPeriodStartsWhenResponseIsStored() {
     IdempotencyStore.Policy brief =
-        new IdempotencyStore.Policy(Duration.ofSeconds(10), false, Duration.ofSeconds(30));
+        new IdempotencyStore.Policy(Duration.ofSeconds(10), false, Duration.ofSeconds(30), 0);
     bring("a", 1, Duration.ofSeconds(20), brief);
     cluster.run(Duration.ofSeconds(27));
     assertThat(cluster.await(bring("a", 2, Duration.ZERO, brief)).payload().toUtf8())
@@ -248,7 +249,7 @@ final class IdempotencyStoreTest {
   @Test
   void anExpiredAnswerIsDeletedThoughItsKeyIsNamedLikeAQueue() {
     Cluster.Node node = cluster.nodes.get(0);
-    IdempotencyStore.Policy brief = new IdempotencyStore.Policy(MINUTE, false, MINUTE);
+    IdempotencyStore.Policy brief = new IdempotencyStore.Policy(MINUTE, false, MINUTE, 0);
     Consumer<Consumer<Result<ServiceResponse>>> handler =
         give -> give.accept(Result.ok(ServiceResponse.of(Bytes.utf8("x"))));
     cluster.await(

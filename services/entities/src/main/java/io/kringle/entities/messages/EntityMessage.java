@@ -6,7 +6,9 @@ import io.kringle.ServiceException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
+import io.kringle.common.RequestKey;
 import io.kringle.node.spi.Envelope;
+import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -36,14 +38,23 @@ public sealed interface EntityMessage extends Message {
    * A command, as the application has stated it.
    *
    * @param idempotencyKey empty if there is none
+   * @param fingerprint tells a retry from another use of the key
    */
-  record Command(Bytes payload, boolean needsReply, String idempotencyKey) {
+  record Command(
+      Bytes payload,
+      boolean needsReply,
+      String idempotencyKey,
+      @Added(omitZero = true) long fingerprint) {
     private static final int MAX_KEY_LENGTH = 256;
 
     public Command {
       Ranges.atMost(
           "the size of a command", EntityType.MAX_VALUE_BYTES, Envelope.payloadSize(payload));
       Ranges.length("the idempotency key", idempotencyKey, MAX_KEY_LENGTH);
+    }
+
+    public Command(Bytes payload, boolean needsReply, String idempotencyKey) {
+      this(payload, needsReply, idempotencyKey, RequestKey.UNCHECKED);
     }
   }
 
@@ -100,9 +111,20 @@ public sealed interface EntityMessage extends Message {
    *
    * @param errorCode empty unless the handler has reported an expected error, whose body is the
    *     reply
+   * @param fingerprint that of the command
    */
-  record Handled(Optional<Bytes> reply, String errorCode) implements Outcome {
+  record Handled(Optional<Bytes> reply, String errorCode, @Added(omitZero = true) long fingerprint)
+      implements Outcome {
     public static final Handled NO_REPLY = new Handled(Optional.empty(), "");
+
+    public Handled(Optional<Bytes> reply, String errorCode) {
+      this(reply, errorCode, RequestKey.UNCHECKED);
+    }
+
+    /** Returns this outcome as that of a command. */
+    public Handled of(Command command) {
+      return new Handled(reply, errorCode, command.fingerprint());
+    }
 
     public boolean isError() {
       return !errorCode.isEmpty();
@@ -115,7 +137,9 @@ public sealed interface EntityMessage extends Message {
 
     @Override
     public int bytes() {
-      return 16 + 3 * errorCode.length() + reply.map(Bytes::size).orElse(0);
+      return (fingerprint == RequestKey.UNCHECKED ? 16 : 32)
+          + 3 * errorCode.length()
+          + reply.map(Bytes::size).orElse(0);
     }
   }
 

@@ -4,7 +4,6 @@ import io.kringle.EntityEffect;
 import io.kringle.EntityType;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
-import io.kringle.common.FairShare;
 import io.kringle.common.Ranges;
 import io.kringle.common.access.Grant;
 import io.kringle.entities.messages.EntityMessage.Failed;
@@ -79,6 +78,7 @@ public sealed interface HostingMessage extends Message {
    * The effect of a command.
    *
    * @param newState empty to keep or delete the state
+   * @param payer the {@linkplain Grant#label label} of the token for which a member has run it
    */
   record Effect(
       Optional<Bytes> newState,
@@ -86,9 +86,11 @@ public sealed interface HostingMessage extends Message {
       Handled response,
       List<Send> messages,
       List<TimerChange> timers,
-      EffectHeaders headers)
+      EffectHeaders headers,
+      @Added Optional<String> payer)
       implements Evaluation {
     public Effect {
+      payer.ifPresent(Grant::checkLabel);
       checkSize("the size of a state", newState);
       checkSize("the size of a reply", response.reply());
       messages = List.copyOf(messages);
@@ -98,6 +100,7 @@ public sealed interface HostingMessage extends Message {
     @Override
     public int bytes() {
       int bytes = EntityMetadata.ELEMENT_BYTES + newState.map(Bytes::size).orElse(0);
+      bytes += 3 * payer.map(String::length).orElse(0);
       for (Send send : messages) {
         bytes += EntityMetadata.ELEMENT_BYTES + send.to().bytes() + send.command().size();
       }
@@ -120,21 +123,10 @@ public sealed interface HostingMessage extends Message {
   }
 
   /** A message to another entity, a queue or a topic. */
-  record Send(Receiver to, Bytes command, @Added Optional<String> payer) {
+  record Send(Receiver to, Bytes command) {
     public Send {
       Ranges.atMost(
           "the size of a message", EntityType.MAX_VALUE_BYTES, Envelope.payloadSize(command));
-      payer.ifPresent(Grant::checkLabel);
-    }
-
-    public Send(Receiver to, Bytes command) {
-      this(to, command, Optional.empty());
-    }
-
-    /** Returns a copy whose task or message counts for the token with this {@link Grant#label}. */
-    public Send chargedTo(String token) {
-      boolean isFree = to instanceof EntityId || token.equals(FairShare.ANONYMOUS);
-      return new Send(to, command, isFree ? Optional.empty() : Optional.of(token));
     }
   }
 

@@ -50,6 +50,9 @@ final class Draft {
 
   private boolean needsWrite;
 
+  /** For whom the record counts. A token that is out of space can still delete it. */
+  private Optional<String> payer = Optional.empty();
+
   /** Creates a draft whose messages get ids from {@code firstId} on. */
   Draft(EntitySnapshot snapshot, LongSupplier clock, long firstId) {
     EntityMetadata metadata = snapshot.metadata();
@@ -78,6 +81,10 @@ final class Draft {
     return bytes + receipts.bytes();
   }
 
+  Optional<String> payer() {
+    return payer;
+  }
+
   boolean needsWrite() {
     return needsWrite;
   }
@@ -99,7 +106,9 @@ final class Draft {
     Map<Long, Integer> references = new HashMap<>();
     long ofMessages = headers.idOf(transition.headers().messages());
     for (Send send : transition.messages()) {
-      growth += new Outgoing(0, 0, send.to(), send.command(), ofMessages, send.payer()).bytes();
+      growth +=
+          new Outgoing(0, 0, send.to(), send.command(), ofMessages, payerOf(send, transition))
+              .bytes();
       references.merge(ofMessages, 1, Integer::sum);
     }
     Set<String> replaced = new HashSet<>();
@@ -131,6 +140,9 @@ final class Draft {
 
   void apply(Transition transition) {
     needsWrite |= hasEffect(transition);
+    if (hasEffect(transition) && !isPlainDeletion(transition)) {
+      payer = transition.payer();
+    }
     state = transition.state();
     if (transition.isDeleted()) {
       removeTimers();
@@ -139,13 +151,29 @@ final class Draft {
     for (Send send : transition.messages()) {
       add(
           new Outgoing(
-              nextId++, clock.getAsLong(), send.to(), send.command(), ofMessages, send.payer()));
+              nextId++,
+              clock.getAsLong(),
+              send.to(),
+              send.command(),
+              ofMessages,
+              payerOf(send, transition)));
     }
     long ofTimers = headers.idOf(transition.headers().timers());
     for (TimerChange change : transition.timers()) {
       removeTimer(change.name());
       started(change, ofTimers).ifPresent(this::put);
     }
+  }
+
+  private static boolean isPlainDeletion(Transition transition) {
+    return transition.isDeleted()
+        && transition.messages().isEmpty()
+        && transition.timers().isEmpty();
+  }
+
+  /** A message to an entity counts for the host of that entity, when it has an effect. */
+  private static Optional<String> payerOf(Send send, Transition transition) {
+    return send.to() instanceof EntityId ? Optional.empty() : transition.payer();
   }
 
   private void add(Outgoing message) {

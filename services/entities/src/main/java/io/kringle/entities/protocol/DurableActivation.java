@@ -350,7 +350,11 @@ final class DurableActivation extends Activation {
           };
       EntitySnapshot after = output.snapshot();
       Optional<Duration> alarm = after.alarm(after.metadata().clock());
-      host.records().write(entity, version, after, contentType, alarm, timeout(), then(written));
+      host.<Result<WriteOutcome>>charging(
+          output.payer(),
+          entity,
+          done -> host.records().write(entity, version, after, contentType, alarm, timeout(), done),
+          then(written));
     } else {
       phase = Phase.READING;
       Consumer<EntityRecords.Stored> validated =

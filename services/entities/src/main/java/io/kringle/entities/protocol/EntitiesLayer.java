@@ -82,6 +82,7 @@ public final class EntitiesLayer implements Layer {
             registry,
             hosts,
             sinks,
+            context.gateway(),
             inStep);
     Maintenance maintenance = new Maintenance(shared);
     serve(maintenance);

@@ -103,6 +103,7 @@ final class EntityBatch {
       EntitySnapshot snapshot,
       long bytes,
       boolean needsWrite,
+      Optional<String> payer,
       Optional<String> timerFailure,
       List<Acknowledged> acknowledgements,
       List<EntityMessage> responses) {}
@@ -152,6 +153,7 @@ final class EntityBatch {
         draft.snapshot(),
         draft.bytes() + draft.state().map(Bytes::size).orElse(0),
         draft.needsWrite(),
+        draft.payer(),
         timerFailure,
         acknowledgements,
         responses);
@@ -307,7 +309,7 @@ final class EntityBatch {
                   response.isError()
                       || command.needsReply()
                       || ReceiptTable.isKeyed(call.request());
-              Handled outcome = keepsReply ? response : Handled.NO_REPLY;
+              Handled outcome = keepsReply ? response.of(command) : Handled.NO_REPLY;
               return record(call, outcome, Optional.of(transition).filter(draft::hasEffect));
             },
             failure -> record(call, Failed.of(failure), Optional.empty()));

@@ -112,7 +112,8 @@ final class GuestEntities {
                 step.response(),
                 step.messages(),
                 step.timers(),
-                step.headers()),
+                step.headers(),
+                step.payer()),
         failure -> new NoEffect(Failed.of(failure)));
   }
 

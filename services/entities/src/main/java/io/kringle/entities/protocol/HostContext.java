@@ -2,6 +2,8 @@ package io.kringle.entities.protocol;
 
 import io.kringle.HostedName;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
+import io.kringle.common.access.GatewayCallers;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Rejected;
 import io.kringle.entities.messages.HostingMessage.TypeOptions;
@@ -12,6 +14,7 @@ import io.kringle.routing.Routing;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The facilities that all active entities (keyed actors) of a node share.
@@ -28,10 +31,27 @@ record HostContext(
     TypeRegistry types,
     Hosts hosts,
     Sinks sinks,
+    Supplier<GatewayCallers> callers,
     Consumer<Runnable> inStep) {
   /** Returns the other node that runs the code of an entity. */
   Optional<Hosts.Host> hostOf(EntityId entity, Id position) {
     return hosts.choose(HostedName.Kind.ENTITY, entity.type(), position, List.of());
+  }
+
+  /** Runs a write of an entity's record that counts for a token. */
+  <T> void charging(
+      Optional<String> payer, EntityId entity, Consumer<Consumer<T>> write, Consumer<T> done) {
+    Runnable end =
+        callers
+            .get()
+            .begin(
+                payer.orElse(FairShare.ANONYMOUS),
+                List.of(GatewayCallers.record(entity.recordKey())));
+    write.accept(
+        result -> {
+          end.run();
+          done.accept(result);
+        });
   }
 
   static boolean isDurable(Hosts.Host host) {

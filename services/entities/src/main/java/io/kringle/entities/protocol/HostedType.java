@@ -2,6 +2,7 @@ package io.kringle.entities.protocol;
 
 import io.kringle.EntityType;
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityMessage.Command;
 import io.kringle.entities.messages.EntityMessage.Handled;
@@ -42,6 +43,7 @@ public sealed interface HostedType {
    * @param state the state afterwards; empty if none is stored
    * @param isDeleted whether the running timers are cancelled
    * @param response the reply, or an expected error, which comes without an effect
+   * @param payer the label of the token for which the state, tasks and messages count
    */
   record Transition(
       Optional<Bytes> state,
@@ -49,9 +51,16 @@ public sealed interface HostedType {
       Handled response,
       List<Send> messages,
       List<TimerChange> timers,
-      EffectHeaders headers) {
+      EffectHeaders headers,
+      Optional<String> payer) {
     public static Transition withoutEffect(Optional<Bytes> state, Handled response) {
-      return new Transition(state, false, response, List.of(), List.of(), EffectHeaders.NONE);
+      return new Transition(
+          state, false, response, List.of(), List.of(), EffectHeaders.NONE, Optional.empty());
+    }
+
+    /** Returns the payer for the label of a token, which may be anonymous. */
+    public static Optional<String> payerOf(String label) {
+      return label.equals(FairShare.ANONYMOUS) ? Optional.empty() : Optional.of(label);
     }
   }
 

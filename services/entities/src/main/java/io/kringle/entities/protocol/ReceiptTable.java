@@ -1,6 +1,7 @@
 package io.kringle.entities.protocol;
 
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.entities.messages.EntityMessage.Failed;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Invoke;
@@ -40,6 +41,7 @@ final class ReceiptTable {
   private static final Failed REPLY_LOST =
       new Failed(
           Failure.Kind.UNAVAILABLE, "the command had no effect, and its reply was lost; retry");
+  private static final Failed KEY_REUSED = new Failed(Failure.Kind.INVALID, RequestKey.REUSED);
 
   private final Map<Long, Caller> callers = new LinkedHashMap<>();
   private final Map<String, KeyedReply> keyed = new LinkedHashMap<>();
@@ -170,7 +172,11 @@ final class ReceiptTable {
   Optional<Outcome> keyedReply(Invoke request) {
     String key = request.command().idempotencyKey();
     KeyedReply recent = keyed.get(key);
-    return Optional.ofNullable(recent == null ? recalled.get(key) : recent.outcome());
+    Outcome earlier = recent == null ? recalled.get(key) : recent.outcome();
+    return earlier instanceof Handled handled
+            && RequestKey.differ(handled.fingerprint(), request.command().fingerprint())
+        ? Optional.of(KEY_REUSED)
+        : Optional.ofNullable(earlier);
   }
 
   void record(Invoke request, long deadline, Outcome outcome, boolean hasEffect) {
@@ -178,7 +184,7 @@ final class ReceiptTable {
     caller.last = request.sequence();
     caller.expires = Math.max(caller.expires, deadline + RETENTION_MILLIS);
     String key = request.command().idempotencyKey();
-    if (recalled.containsKey(key) && !keyed.containsKey(key)) {
+    if (outcome.equals(KEY_REUSED) || (recalled.containsKey(key) && !keyed.containsKey(key))) {
       return;
     }
     if (isKeyed(request) && outcome instanceof Handled handled) {

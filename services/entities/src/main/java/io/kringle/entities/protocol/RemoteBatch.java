@@ -181,11 +181,10 @@ final class RemoteBatch {
               assumed,
               effect.isDeleted(),
               response,
-              isOfClient
-                  ? effect.messages().stream().map(send -> send.chargedTo(grant.label())).toList()
-                  : effect.messages(),
+              effect.messages(),
               effect.timers(),
-              effect.headers()));
+              effect.headers(),
+              isOfClient ? Transition.payerOf(grant.label()) : effect.payer()));
     }
   }
 }

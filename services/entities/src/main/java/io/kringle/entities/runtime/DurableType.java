@@ -6,7 +6,6 @@ import io.kringle.Headers;
 import io.kringle.UnfinishedException;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
-import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.common.access.GatewayCallers;
 import io.kringle.entities.messages.EntityId;
@@ -167,14 +166,10 @@ final class DurableType<S, C, R> implements HostedType.Durable {
             next,
             effect.isDeleted(),
             new Handled(reply, ""),
-            charged(messages),
+            messages,
             timers,
-            headers(effect)));
-  }
-
-  private List<Send> charged(List<Send> messages) {
-    String token = messages.isEmpty() ? FairShare.ANONYMOUS : payer.get();
-    return messages.stream().map(send -> send.chargedTo(token)).toList();
+            headers(effect),
+            Transition.payerOf(payer.get())));
   }
 
   private byte[] write(S state, Optional<Bytes> previous) {

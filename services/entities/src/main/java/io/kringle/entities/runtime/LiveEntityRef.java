@@ -6,6 +6,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Command;
@@ -24,14 +25,19 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Implements {@link EntityRef}: serializes commands and deserializes replies. */
+/**
+ * Implements {@link EntityRef}: serializes commands and deserializes replies.
+ *
+ * @param checksKeys whether an idempotency key may not be reused for another command
+ */
 record LiveEntityRef<C, R>(
     NodeContext node,
     OutgoingRequests outgoing,
     String type,
     String key,
     PayloadType<C> commands,
-    PayloadType<R> replies)
+    PayloadType<R> replies,
+    boolean checksKeys)
     implements EntityRef<C, R> {
   @Override
   public KringleFuture<R> ask(C command, CallOptions options) {
@@ -53,6 +59,10 @@ record LiveEntityRef<C, R>(
                 EntityId entity = new EntityId(type, key);
                 ApiOperation operation = ApiOperation.call("entity", type, key);
                 String once = options.idempotencyKey().orElse("");
+                long fingerprint =
+                    checksKeys && !once.isEmpty()
+                        ? RequestKey.fingerprintOf(payload.array())
+                        : RequestKey.UNCHECKED;
                 return node.calls()
                     .tracing()
                     .send(
@@ -62,7 +72,8 @@ record LiveEntityRef<C, R>(
                             send(
                                 operation,
                                 entity,
-                                new Command(Envelope.seal(headers, payload), needsReply, once),
+                                new Command(
+                                    Envelope.seal(headers, payload), needsReply, once, fingerprint),
                                 options.timeout()));
               } catch (EntityPayloads.TooLargeException large) {
                 return node.calls().failed(ApiFailures.of(EntityPayloads.failure(large)));

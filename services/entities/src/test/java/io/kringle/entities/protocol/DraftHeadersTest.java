@@ -40,7 +40,8 @@ final class DraftHeadersTest {
             Handled.NO_REPLY,
             Collections.nCopies(messages, new Send(RECEIVER, Bytes.EMPTY)),
             timers,
-            new EffectHeaders(headers, headers));
+            new EffectHeaders(headers, headers),
+            Optional.empty());
     long before = draft.bytes();
     long growth = draft.growth(effect);
     draft.apply(effect);

@@ -165,7 +165,8 @@ final class HostedEntitiesTest extends AccountRing {
             response,
             messages,
             List.of(),
-            EffectHeaders.NONE);
+            EffectHeaders.NONE,
+            Optional.empty());
     return Optional.of(new Evaluated(List.of(effect), Optional.empty()));
   }
 

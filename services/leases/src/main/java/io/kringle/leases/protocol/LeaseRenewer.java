@@ -209,7 +209,7 @@ final class LeaseRenewer {
         isDoubted = true;
       }
     }
-    result.granted().forEach(notice -> client.onGranted(readdressed(notice, leases)));
+    readdressed(result.granted(), leases).forEach(client::onGranted);
     if (isDoubted) {
       // A replaced leader does not know the leases that its successor has granted.
       send(result.shard(), new ShardLeases(result.shard(), leases.all, now));
@@ -217,13 +217,24 @@ final class LeaseRenewer {
   }
 
   /** A repetition of a request, through another node, takes over its token under another id. */
-  private static LeaseMessage.Granted readdressed(LeaseMessage.Granted notice, ShardLeases leases) {
-    return leases.all.stream()
+  private static List<LeaseMessage.Granted> readdressed(
+      List<LeaseMessage.Granted> notices, ShardLeases leases) {
+    if (notices.isEmpty()) {
+      return notices;
+    }
+    Map<Long, Long> ids = new HashMap<>();
+    leases.all.stream()
         .map(Sent::lease)
-        .filter(lease -> lease.spec.key().isPresent() && lease.token == notice.token())
-        .findFirst()
-        .map(lease -> new LeaseMessage.Granted(lease.id, notice.token(), notice.resource()))
-        .orElse(notice);
+        .filter(lease -> lease.spec.key().isPresent())
+        .forEach(lease -> ids.putIfAbsent(lease.token, lease.id));
+    return notices.stream()
+        .map(
+            notice ->
+                ids.containsKey(notice.token())
+                    ? new LeaseMessage.Granted(
+                        ids.get(notice.token()), notice.token(), notice.resource())
+                    : notice)
+        .toList();
   }
 
   long requests() {

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -75,6 +76,23 @@ class LeasesTest extends LeaseRing {
     assertThat(get(copies.get(0)).token()).isEqualTo(get(copies.get(1)).token());
     run((int) TTL.multipliedBy(3).toSeconds());
     assertThat(get(at(0).tryAcquire("a", TTL))).as("no node renews it").isPresent();
+  }
+
+  @Test
+  void aRevokedLeaseDoesNotHideTheNextOneWithItsKey() {
+    RequestKey key = RequestKey.of("key", "", new byte[0]);
+    KeyedAcquisitions keyed = ring.node(1).feature(KeyedAcquisitions.class);
+    Supplier<CompletableFuture<DetachedLease>> acquire =
+        () -> keyed.acquire("a", false, "ann", TTL, Duration.ofHours(1), key).toCompletableFuture();
+    long revoked = get(acquire.get()).token();
+    get(at(0).revoke("a", revoked));
+
+    CompletableFuture<DetachedLease> first = acquire.get();
+    run(1);
+    CompletableFuture<DetachedLease> second = acquire.get();
+    run((int) TTL.toSeconds());
+
+    assertThat(get(first).token()).isGreaterThan(revoked).isEqualTo(get(second).token());
   }
 
   @Test
