@@ -28,8 +28,9 @@ public interface GatewayLinks {
   /**
    * Passes up to 950 KiB to the gateway of a member, and returns its response.
    *
-   * @return fails with {@code NOT_FOUND} if no running member has this id and a gateway, and with
-   *     {@code TIMEOUT} after five seconds
+   * @return fails with {@code NOT_FOUND} if no running member has this id and a gateway, with
+   *     {@code UNAVAILABLE} in the first ten seconds after it fell silent, and with {@code TIMEOUT}
+   *     after five seconds
    */
   CompletionStage<byte[]> ask(String member, byte[] request);
 

@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Forwards a topic's messages to an HTTP client as server-sent events. A message counts as handled
@@ -40,7 +39,7 @@ final class EventSubscriber implements TopicHandler, Assignee {
   private static final long MAX_QUEUED_BYTES = 4 << 20;
 
   private final EventQueue events;
-  private final AtomicLong queuedBytes = new AtomicLong();
+
   private final TopicJson.Accepted anycastReply;
   private final SubscriptionQuery options;
   private final UnacknowledgedMessages unacknowledged;
@@ -232,8 +231,8 @@ final class EventSubscriber implements TopicHandler, Assignee {
   public CompletionStage<Optional<byte[]>> offered(TopicMessage message) {
     boolean isAccepted =
         options.acceptsAnycasts()
-            && queuedBytes.get() + message.payload().length <= MAX_QUEUED_BYTES
-            && offer(
+            && events.bytes() + message.payload().length <= MAX_QUEUED_BYTES
+            && events.offer(
                 QueuedEvent.payload(
                     () -> headers(message), "anycast", "binary-anycast", message.payload()));
     return CompletableFuture.completedFuture(
@@ -242,13 +241,7 @@ final class EventSubscriber implements TopicHandler, Assignee {
 
   /** The queue is large enough that it rejects an event only when it is closed. */
   private CompletionStage<Void> put(QueuedEvent event) {
-    offer(event);
+    events.offer(event);
     return event.sent();
-  }
-
-  private boolean offer(QueuedEvent event) {
-    queuedBytes.addAndGet(event.size());
-    var unused = event.sent().thenRun(() -> queuedBytes.addAndGet(-event.size()));
-    return events.offer(event);
   }
 }

@@ -66,7 +66,7 @@ final class Exchange {
   private boolean isAborted;
   private boolean isInputClosed;
   private boolean isInterrupted;
-  private boolean isProbed;
+
   private long lastProgress;
   private long progress;
 
@@ -180,8 +180,7 @@ final class Exchange {
             HttpVersion.HTTP_1_1,
             HttpResponseStatus.valueOf(response.status()),
             response.headers()));
-    isProbed = source.holdsWork();
-    if (isProbed) {
+    if (source.holdsWork()) {
       DeadPeers.probe(channel);
     }
     StreamWriter writer = new StreamWriter(channel, source, memory, this::sentStream);
@@ -306,7 +305,11 @@ final class Exchange {
   private void watchProgress(long now) {
     stream.ifPresent(StreamWriter::account);
     long waiting = waitingBytes();
-    if (memory.isStalled(now, written() - waiting) || (isProbed && DeadPeers.isGone(channel))) {
+    if (response.flatMap(Response::stream).filter(ResponseStream::holdsWork).isPresent()) {
+      if (DeadPeers.isGone(channel)) {
+        channel.close();
+      }
+    } else if (memory.isStalled(now, written() - waiting)) {
       channel.close();
     } else if (waiting == 0 || written() - waiting != progress) {
       progress = written() - waiting;

@@ -57,11 +57,15 @@ public interface ResponseStream {
   }
 
   /**
-   * Returns whether the client holds work through this stream, and its loss must be noticed soon.
+   * Returns whether the client holds work through this stream. Its loss must be noticed soon, but
+   * it may stop reading while it works.
    */
   default boolean holdsWork() {
     return false;
   }
+
+  /** Called before the server closes the connection because it has no memory for the stream. */
+  default void shed() {}
 
   /** Returns whether nothing will follow. */
   boolean isOver();

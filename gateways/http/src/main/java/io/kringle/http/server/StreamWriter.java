@@ -79,6 +79,7 @@ final class StreamWriter {
   /** Closes the connection if there is no memory for the data that waits for its client. */
   void account() {
     if (!memory.hold(stream.retained())) {
+      stream.shed();
       channel.close();
     }
   }

@@ -14,6 +14,7 @@ public final class EventQueue {
   private final Deque<QueuedEvent> waiting = new ArrayDeque<>();
 
   private Runnable ready = () -> {};
+  private long bytes;
   private boolean isClosed;
 
   public EventQueue(int max) {
@@ -33,6 +34,7 @@ public final class EventQueue {
         return false;
       }
       waiting.add(event);
+      bytes += event.size();
       notified = ready;
     }
     notified.run();
@@ -41,11 +43,15 @@ public final class EventQueue {
 
   /** Withdraws an event; false if it is not in the queue. */
   public synchronized boolean remove(QueuedEvent event) {
-    return waiting.remove(event);
+    boolean isRemoved = waiting.remove(event);
+    bytes -= isRemoved ? event.size() : 0;
+    return isRemoved;
   }
 
   public synchronized Optional<QueuedEvent> poll() {
-    return Optional.ofNullable(waiting.poll());
+    QueuedEvent next = waiting.poll();
+    bytes -= next == null ? 0 : next.size();
+    return Optional.ofNullable(next);
   }
 
   /** Closes the queue, whose last event says why. The queued events are still delivered. */
@@ -68,10 +74,20 @@ public final class EventQueue {
     synchronized (this) {
       if (!isClosed) {
         waiting.add(last);
+        bytes += last.size();
         isClosed = true;
       }
     }
     end();
+  }
+
+  synchronized boolean isClosed() {
+    return isClosed;
+  }
+
+  /** Returns the size of the events that the connection has not begun to send. */
+  public synchronized long bytes() {
+    return bytes;
   }
 
   public synchronized boolean isOver() {
@@ -85,5 +101,6 @@ public final class EventQueue {
   synchronized void discard() {
     isClosed = true;
     waiting.clear();
+    bytes = 0;
   }
 }

@@ -22,14 +22,21 @@ public final class EventStream implements ResponseStream {
 
   private final EventQueue events;
   private final Duration heartbeat;
-  private final boolean holdsWork;
+
+  /** Present if the client takes work. */
+  private final Optional<Runnable> onShed;
+
   private final Runnable release;
   private QueuedEvent current;
   private Iterator<byte[]> chunks;
 
   private EventStream(
-      byte[] first, EventQueue events, Duration heartbeat, boolean holdsWork, Runnable release) {
-    this.holdsWork = holdsWork;
+      byte[] first,
+      EventQueue events,
+      Duration heartbeat,
+      Optional<Runnable> onShed,
+      Runnable release) {
+    this.onShed = onShed;
     this.events = events;
     this.heartbeat = heartbeat;
     this.release = release;
@@ -46,12 +53,24 @@ public final class EventStream implements ResponseStream {
    */
   public static Response response(
       Request request, byte[] first, EventQueue events, Runnable release) {
-    return response(request, first, events, false, release);
+    return response(request, first, events, Optional.empty(), release);
   }
 
-  /** As above; {@code holdsWork} says whether other handlers wait while the client is gone. */
-  public static Response response(
-      Request request, byte[] first, EventQueue events, boolean holdsWork, Runnable release) {
+  /**
+   * As above, for a client that takes work. {@code onShed} runs if the node has no memory for its
+   * events.
+   */
+  public static Response forWork(
+      Request request, byte[] first, EventQueue events, Runnable onShed, Runnable release) {
+    return response(request, first, events, Optional.of(onShed), release);
+  }
+
+  private static Response response(
+      Request request,
+      byte[] first,
+      EventQueue events,
+      Optional<Runnable> onShed,
+      Runnable release) {
     Registration listed = request.context().links().addProgram(request.program());
     Runnable close =
         () -> {
@@ -59,7 +78,7 @@ public final class EventStream implements ResponseStream {
           release.run();
         };
     EventStream stream =
-        new EventStream(first, events, request.settings().heartbeat(), holdsWork, close);
+        new EventStream(first, events, request.settings().heartbeat(), onShed, close);
     // By default, nginx holds a response back until its buffer is full.
     return Response.of("text/event-stream", stream)
         .header("Cache-Control", "no-store")
@@ -118,7 +137,13 @@ public final class EventStream implements ResponseStream {
 
   @Override
   public boolean holdsWork() {
-    return holdsWork;
+    // After its last event, the client must read on like any other.
+    return onShed.isPresent() && !events.isClosed();
+  }
+
+  @Override
+  public void shed() {
+    onShed.ifPresent(Runnable::run);
   }
 
   @Override

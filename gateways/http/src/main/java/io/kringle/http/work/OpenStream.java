@@ -32,6 +32,9 @@ public final class OpenStream {
   private static final EndedJson SILENT =
       new EndedJson("the client has sent no heartbeat for " + MAX_SILENT_SECONDS + " s", true);
 
+  private static final EndedJson SHED =
+      new EndedJson("the node has no memory for the events that the client has not read", true);
+
   private static final int MAX_REPORTS = 4_096;
 
   final String id;
@@ -68,11 +71,11 @@ public final class OpenStream {
     if (opening.query().flag(StreamRegistry.HEARTBEATS.name())) {
       awaitHeartbeat(events);
     }
-    return EventStream.response(
+    return EventStream.forWork(
         opening,
         first,
         events,
-        true,
+        () -> assignee.retire(SHED),
         () -> {
           slot.release();
           close();

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
@@ -31,6 +32,9 @@ import java.util.function.Predicate;
  * HandlerProgress stalled} gets items only if all have. Thread-safe.
  */
 public final class WorkDispatcher {
+  /** A worker gets no item while its client has not read this much. */
+  private static final int MAX_UNREAD_BYTES = 1 << 20;
+
   /** The workers that accept new items. Guarded by this, like the fields below. */
   private final Set<Worker> workers = new LinkedHashSet<>();
 
@@ -199,7 +203,7 @@ public final class WorkDispatcher {
     boolean areAllAvoided = workers.stream().allMatch(Worker::isAvoided);
     Optional<Worker> free =
         workers.stream()
-            .filter(worker -> worker.freeSlots() > 0 && (areAllAvoided || !worker.isAvoided()))
+            .filter(worker -> worker.hasRoom() && (areAllAvoided || !worker.isAvoided()))
             .reduce((one, other) -> other.freeSlots() > one.freeSlots() ? other : one);
     if (waiting.isEmpty() || free.isEmpty()) {
       return Optional.empty();
@@ -208,7 +212,8 @@ public final class WorkDispatcher {
     Worker to = free.get();
     item.result().isDispatched = true;
     to.progress.begun(System.nanoTime(), item.stallTimeout());
-    to.unanswered.put(item.number(), item.result());
+    to.unanswered.put(item.number(), item);
+    to.unsent.add(item.number());
     return Optional.of(() -> to.deliver(item));
   }
 
@@ -222,7 +227,10 @@ public final class WorkDispatcher {
     private volatile EndedJson ending = EndedJson.CLOSED;
 
     /** Guarded by the dispatcher. */
-    private final Map<Long, Result> unanswered = new LinkedHashMap<>();
+    private final Map<Long, Item> unanswered = new LinkedHashMap<>();
+
+    /** The items whose events have not left this node. */
+    private final Set<Long> unsent = ConcurrentHashMap.newKeySet();
 
     private Worker(EventQueue events, int concurrency, boolean confirms) {
       this.confirms = confirms;
@@ -234,8 +242,13 @@ public final class WorkDispatcher {
       return concurrency - unanswered.size();
     }
 
+    private boolean hasRoom() {
+      return freeSlots() > 0 && events.bytes() < MAX_UNREAD_BYTES;
+    }
+
     private void deliver(Item item) {
       QueuedEvent event = item.event().apply(item.number());
+      var unusedSent = event.sent().thenRun(() -> sent(item));
       events.offer(event);
       // Registered only now, so that the event "over" follows the item in the queue.
       long begun = System.nanoTime();
@@ -250,6 +263,11 @@ public final class WorkDispatcher {
                     }
                     over(item.number(), event);
                   });
+    }
+
+    private void sent(Item item) {
+      unsent.remove(item.number());
+      dispatch();
     }
 
     /**
@@ -269,7 +287,7 @@ public final class WorkDispatcher {
 
     private Optional<Result> inFlight(long number) {
       synchronized (WorkDispatcher.this) {
-        return Optional.ofNullable(unanswered.get(number));
+        return Optional.ofNullable(unanswered.get(number)).map(Item::result);
       }
     }
 
@@ -311,11 +329,28 @@ public final class WorkDispatcher {
       return settle(number, item -> item.completeExceptionally(reason));
     }
 
+    /** Passes an item that this retired worker has not begun to another; false if there is none. */
+    boolean handOver(long number) {
+      synchronized (WorkDispatcher.this) {
+        Item item = unanswered.get(number);
+        if (item == null || item.result().isDone() || workers.isEmpty()) {
+          return false;
+        }
+        unanswered.remove(number);
+        item.result().isDispatched = false;
+        waiting.addFirst(item);
+      }
+      dispatch();
+      endIfDone();
+      return true;
+    }
+
     /** Frees the slot of an item; returns whether {@code complete} has decided its outcome. */
     private boolean settle(long number, Predicate<Result> complete) {
       Optional<Result> taken;
       synchronized (WorkDispatcher.this) {
-        taken = Optional.ofNullable(unanswered.remove(number));
+        taken = Optional.ofNullable(unanswered.remove(number)).map(Item::result);
+        unsent.remove(number);
       }
       dispatch();
       boolean isCompleted = taken.filter(complete).isPresent();
@@ -324,9 +359,10 @@ public final class WorkDispatcher {
       return isCompleted;
     }
 
-    /** Fails the items in flight as lost: the client may have handled any of them. */
+    /** Fails the items that were sent as lost: the client may have handled any of them. */
     void disconnect() {
-      Map<Long, Result> all;
+      List.copyOf(unsent).forEach(this::handOver);
+      Map<Long, Item> all;
       synchronized (WorkDispatcher.this) {
         all = new LinkedHashMap<>(unanswered);
         unanswered.clear();
@@ -334,8 +370,8 @@ public final class WorkDispatcher {
       UnfinishedException lost =
           UnfinishedException.lost(
               "the event stream that delivers calls or tasks to the HTTP worker was closed");
-      all.values().forEach(each -> each.completeExceptionally(lost));
-      all.values().forEach(each -> each.released.complete(null));
+      all.values().forEach(each -> each.fail(unsent.contains(each.number()) ? noClient() : lost));
+      all.values().forEach(each -> each.result().released.complete(null));
       ended.complete(null);
     }
 

@@ -86,6 +86,9 @@ public final class WorkStreams {
     /** A rejected result also fails its item, whose caller would otherwise wait in vain. */
     @Override
     public boolean apply(ItemReport report) {
+      if (report.isReturned() && worker.handOver(report.number())) {
+        return true;
+      }
       Optional<RuntimeException> failure = report.failure();
       if (failure.isPresent()) {
         return worker.fail(report.number(), failure.get());

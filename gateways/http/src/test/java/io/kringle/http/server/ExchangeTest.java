@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.http.Stub;
 import io.kringle.ring.membership.RingMessage.Heartbeat;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streamed responses, and requests whose token becomes invalid, with the test as the clock. */
 final class ExchangeTest {
@@ -42,6 +45,7 @@ final class ExchangeTest {
   private static final class Source implements ResponseStream {
     final Queue<String> parts = new ArrayDeque<>(List.of("abc"));
     boolean isEnded = true;
+    boolean holdsWork;
     int closings;
     Runnable ready = () -> {};
 
@@ -59,6 +63,11 @@ final class ExchangeTest {
     public Optional<Part> next() {
       return Optional.ofNullable(parts.poll())
           .map(text -> new Part(text.getBytes(UTF_8), () -> {}));
+    }
+
+    @Override
+    public boolean holdsWork() {
+      return holdsWork;
     }
 
     @Override
@@ -230,6 +239,30 @@ final class ExchangeTest {
     assertThat(watch.poll(3 * interval)).isEqualTo(PermitWatch.Status.VALID);
     permit.returns("isValid", CompletableFuture.completedFuture(false));
     assertThat(watch.poll(3 * interval)).isEqualTo(PermitWatch.Status.INVALID);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAClientThatHoldsWorkMayStopReading(boolean holdsWork) {
+    source.isEnded = false;
+    source.holdsWork = holdsWork;
+    channel
+        .pipeline()
+        .addLast(
+            new ChannelOutboundHandlerAdapter() {
+              @Override
+              public void flush(ChannelHandlerContext context) {}
+            });
+    Exchange exchange = begin(HttpVersion.HTTP_1_1);
+    response.complete(Response.of("text/plain", source));
+    permit.returns("isValid", CompletableFuture.completedFuture(true));
+
+    // Real time: only the distance of the ticks counts.
+    long start = System.nanoTime();
+    exchange.tick(start, handler.instance());
+    exchange.tick(start + 2 * HOUR.toNanos(), handler.instance());
+
+    assertThat(channel.isOpen()).isEqualTo(holdsWork);
   }
 
   @Test

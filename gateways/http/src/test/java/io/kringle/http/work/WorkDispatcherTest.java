@@ -32,6 +32,7 @@ final class WorkDispatcherTest {
     List<String> read = new ArrayList<>();
     for (Optional<QueuedEvent> next = events.poll(); next.isPresent(); next = events.poll()) {
       next.get().text().forEach(chunk -> read.add(new String(chunk, UTF_8)));
+      next.get().sent().complete(null);
     }
     return read;
   }

@@ -15,6 +15,7 @@ import io.kringle.http.FakeGateway;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Responses;
 import io.kringle.http.server.Reply;
+import io.kringle.http.stream.EventQueue;
 import io.kringle.http.stream.QueuedEvent;
 import io.kringle.spi.ClientFailureException;
 import io.kringle.testkit.Await;
@@ -152,6 +153,46 @@ final class WorkRoutesTest {
     assertThat(submit()).isCompletedExceptionally();
   }
 
+  @Test
+  void returnedWorkGoesToAnotherWorkerOfTheNode() {
+    open(false, "");
+    WorkDispatcher.Result result = submit();
+    EventQueue other = new EventQueue(2);
+    dispatcher.add(other, 1, false);
+
+    assertThat(post("/1?returned", "").status()).isEqualTo(204);
+
+    assertThat(result).isNotDone();
+    assertThat(other.poll().orElseThrow().content()).asString(UTF_8).isEqualTo("<1>");
+  }
+
+  @Test
+  void workThatNeverLeftTheNodeIsNotLostWithItsWorker() {
+    Reply stream = open(true, "?concurrency=2");
+    WorkDispatcher.Result sent = submit();
+    stream.drain();
+    WorkDispatcher.Result unsent = submit();
+
+    stream.stream().close();
+
+    assertThat(List.of(sent, unsent))
+        .map(result -> ((UnfinishedException) failureOf(result)).hasStarted())
+        .containsExactly(true, false);
+  }
+
+  @Test
+  void aWorkerThatDoesNotReadGetsLargeItemsOnlyAsItCatchesUp() {
+    Reply stream = open(true, "?concurrency=8");
+    byte[] large = new byte[256 << 10];
+
+    for (int i = 0; i < 8; i++) {
+      var unused = dispatcher.submit(number -> QueuedEvent.of(large), HOUR, HOUR);
+    }
+
+    assertThat(stream.stream().retained()).filteredOn(array -> array.length > 0).hasSize(4);
+    assertThat(stream.drain().length()).isEqualTo(8 * large.length);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "true, no-retry, require the",
@@ -208,6 +249,7 @@ final class WorkRoutesTest {
   void aLostStreamFailsItsWorkAndFreesEverything() {
     Reply stream = open(true, "");
     WorkDispatcher.Result result = submit();
+    stream.drain();
 
     stream.stream().close();
 

@@ -1,6 +1,7 @@
 package io.kringle.node.gateways;
 
 import io.kringle.Finding;
+import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -9,8 +10,11 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.RingListener;
 import io.kringle.routing.AskOptions;
 import io.kringle.spi.GatewayLinks;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +25,17 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Carries requests between the gateways of members, and tells the ring about this node's. */
-final class GatewaysLayer implements Layer {
+final class GatewaysLayer implements Layer, RingListener {
   /** The kind of the resource that is the URL of a gateway. */
   static final String URL = "http-url";
 
+  /** A member that returns within this time may still have the work of its streams. */
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
+
+  private static final int MAX_DEPARTURES = 256;
+
   private final LayerContext node;
+  private final BoundedMap<Id, Long> departures = new BoundedMap<>(MAX_DEPARTURES);
   private Supplier<Optional<GatewayLinks.Gateway>> gateway = Optional::empty;
 
   /** A request or a response, which only gateways read. Clients may not send it. */
@@ -33,6 +43,19 @@ final class GatewaysLayer implements Layer {
 
   GatewaysLayer(LayerContext node) {
     this.node = node;
+    node.ring().listen(this);
+  }
+
+  @Override
+  public void departed(Peer peer, boolean inherited) {
+    departures.putNewest(peer.id(), node.world().now());
+  }
+
+  private boolean mayBePaused(Id member) {
+    long since = node.world().now() - MAX_PAUSE.toNanos();
+    return !member.equals(node.ring().self().id())
+        && (node.ring().leafSet().contains(member)
+            || departures.find(member).filter(time -> time - since > 0).isPresent());
   }
 
   /** {@code inStep} runs a task in a step of the node. */
@@ -44,7 +67,11 @@ final class GatewaysLayer implements Layer {
             (delivery, request, responder) -> {
               Optional<GatewayLinks.Gateway> here =
                   gateway.get().filter(any -> delivery.key().equals(node.ring().self().id()));
-              if (here.isEmpty()) {
+              if (mayBePaused(delivery.key())) {
+                responder.fail(
+                    Failure.Kind.UNAVAILABLE,
+                    "the member that has the stream does not respond; retry");
+              } else if (here.isEmpty()) {
                 responder.fail(Failure.Kind.NOT_FOUND, "no member with this id serves HTTP");
               } else {
                 here.get()
