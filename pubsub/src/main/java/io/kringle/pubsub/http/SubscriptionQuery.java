@@ -13,6 +13,7 @@ import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.route.Parameters;
+import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.work.StreamRegistry;
 import java.util.List;
@@ -77,8 +78,7 @@ record SubscriptionQuery(
         request
             .header("Last-Event-ID")
             .filter(id -> !isAcknowledged)
-            .map(id -> Parameters.number("Last-Event-ID", id, 0))
-            .<Start>map(last -> validated(() -> new Start.Resume(last)))
+            .map(SubscriptionQuery::resume)
             .orElseGet(() -> from(query));
     boolean acceptsAnycasts =
         query.choice("accept", "anycast", Map.of("anycast", true)).orElse(false);
@@ -123,5 +123,16 @@ record SubscriptionQuery(
       case "oldest" -> new Start.Oldest();
       default -> validated(() -> new Start.After(Parameters.number("from", text, 1) - 1));
     };
+  }
+
+  private static Start resume(String id) {
+    try {
+      return new Start.Resume(Parameters.number("Last-Event-ID", id, 0));
+    } catch (ProblemException | IllegalArgumentException invalid) {
+      throw ProblemException.named(
+          400,
+          "invalid-resume-id",
+          "cannot resume from this Last-Event-ID: it is not the number of a message");
+    }
   }
 }

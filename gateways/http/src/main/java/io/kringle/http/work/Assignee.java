@@ -21,6 +21,9 @@ public interface Assignee {
    */
   boolean apply(ItemReport report);
 
+  /** Fails an item whose result was too large to be read, if a caller waits for it. */
+  default void tooLarge(long number) {}
+
   /** Restarts the timeout of an item, if it has one; false if the item has ended. */
   boolean heartbeat(long number);
 

@@ -126,6 +126,10 @@ public final class OpenStream {
                 ItemReport.of(request.item(), Parameters.parse(request.uri()), request.body())));
         yield Response.of(204);
       }
+      case REPORT_TOO_LARGE -> {
+        assignee.tooLarge(Parameters.number("the item number", request.item(), 1));
+        yield Response.of(204);
+      }
       case REPORT_ALL -> applyAll(RequestJson.parse(request.body(), WorkJson.ItemResults.class));
       case HEARTBEAT ->
           request.item().isEmpty()

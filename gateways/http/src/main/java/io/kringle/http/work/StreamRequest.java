@@ -28,6 +28,8 @@ record StreamRequest(
   enum Action {
     REPORT,
     REPORT_ALL,
+    /** Says that the receiving node has rejected a result for its size. */
+    REPORT_TOO_LARGE,
     HEARTBEAT,
     CLOSE
   }

@@ -14,12 +14,14 @@ import io.kringle.ServiceException;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Request;
+import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
 import io.kringle.http.server.Response;
 import io.kringle.http.work.StreamRequest.Action;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The HTTP endpoints by which a worker or consumer reports about its event stream, on any node. */
@@ -91,7 +93,17 @@ public final class WorkRoutes implements RouteProvider {
   private static CompletionStage<Response> report(
       Request request, Action action, String stream, String item) {
     int maxBytes = Math.max(request.context().settings().maxValueBytes(), MIN_BODY_LIMIT);
-    return request.read(maxBytes, body -> send(request, action, stream, item, body));
+    return Responses.catching(
+            () -> request.read(maxBytes, body -> send(request, action, stream, item, body)))
+        .exceptionally(Responses::failure)
+        .thenCompose(
+            response ->
+                response.status() == 413
+                        && action == Action.REPORT
+                        && request.query().text("error").isEmpty()
+                    ? send(request, Action.REPORT_TOO_LARGE, stream, item, new byte[0])
+                        .handle((told, failure) -> response)
+                    : CompletableFuture.completedFuture(response));
   }
 
   private static CompletionStage<Response> send(

@@ -104,6 +104,16 @@ public final class WorkStreams {
     }
 
     @Override
+    public void tooLarge(long number) {
+      if (!isQueue) {
+        worker.fail(
+            number,
+            new ClientFailureException(
+                "its result exceeds the maximum of " + maxResultBytes + " bytes"));
+      }
+    }
+
+    @Override
     public boolean heartbeat(long number) {
       return worker.heartbeat(number);
     }

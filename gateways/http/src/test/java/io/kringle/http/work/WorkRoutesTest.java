@@ -78,7 +78,7 @@ final class WorkRoutesTest {
 
   @Test
   void aResultIsAcceptedOnceAndFreesItsSlot() {
-    Reply stream = open(false, "?concurrency=2");
+    Reply stream = open(true, "?concurrency=2");
     List<WorkDispatcher.Result> results = List.of(submit(), submit(), submit());
     assertThat(stream.drain()).isEqualTo("<1><2>");
 
@@ -117,6 +117,17 @@ final class WorkRoutesTest {
         .assertProblem(400, "commands only");
 
     assertThat(result).isNotDone();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {11, 2 << 20})
+  void aReplyThatIsTooLargeFailsItsCallAtOnce(int size) {
+    open(false, "");
+    WorkDispatcher.Result result = submit();
+
+    assertThat(post("/1", "x".repeat(size)).status()).isEqualTo(413);
+
+    assertThat(failureOf(result)).hasMessageContaining("exceeds the maximum");
   }
 
   @Test

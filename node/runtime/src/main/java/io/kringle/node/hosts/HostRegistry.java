@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,9 @@ final class HostRegistry {
   /** An evicted name returns with its next search. */
   private static final int MAX_SEARCHED_NAMES = 4_096;
 
+  /** Further members are back after their next renewal. */
+  private static final int MAX_DROPPED = 32;
+
   /** An entry outlasts the loss of two of its renewals. */
   private static final int RENEWALS = 3;
 
@@ -50,6 +54,9 @@ final class HostRegistry {
 
   /** The members that use a name, with the time at which that expires. */
   private final BoundedMap<Name, Map<Peer, Long>> users = BoundedMap.lru(MAX_SEARCHED_NAMES);
+
+  /** The names of the members that were taken for dead. */
+  private final BoundedMap<Id, List<Name>> dropped = new BoundedMap<>(MAX_DROPPED);
 
   private final FairShare share = FairShare.ofStored(MAX_HOSTS, HostSessions.MAX_BYTES);
   private final Alarm sweep;
@@ -128,10 +135,18 @@ final class HostRegistry {
   }
 
   void lost(Peer peer) {
-    hosts.values().stream()
-        .flatMap(entries -> Stream.ofNullable(entries.get(peer.id())))
-        .toList()
-        .forEach(this::remove);
+    List<Entry> entries =
+        hosts.values().stream().flatMap(all -> Stream.ofNullable(all.get(peer.id()))).toList();
+    entries.forEach(this::remove);
+    if (!peer.isClient() && !entries.isEmpty()) {
+      dropped.putNewest(peer.id(), entries.stream().map(Entry::name).toList());
+    }
+  }
+
+  /** A member that was only paused does not know that it has lost its entries. */
+  void met(Peer peer) {
+    Optional.ofNullable(dropped.remove(peer.id()))
+        .ifPresent(names -> names.forEach(name -> tell(peer, new RegistryMoved(name))));
   }
 
   private void sweep() {

@@ -121,6 +121,11 @@ final class HostsLayer implements Hosts, RingListener {
   }
 
   @Override
+  public void met(Peer peer) {
+    registry.met(peer);
+  }
+
+  @Override
   public void lost(Peer peer) {
     unreachable(peer, "it has left the ring");
   }

@@ -4,6 +4,7 @@ import io.kringle.calls.messages.IdempotencyMessage.Begin;
 import io.kringle.calls.messages.IdempotencyMessage.Complete;
 import io.kringle.calls.messages.IdempotencyMessage.Heartbeat;
 import io.kringle.calls.messages.ServiceResponse;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.node.spi.Layer;
 import io.kringle.replication.CollectionKind;

@@ -30,6 +30,8 @@ import org.assertj.core.api.ThrowableAssertAlternative;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests services whose handlers run on other nodes than the owners of their keys. */
 final class HostedServiceTest {
@@ -102,6 +104,30 @@ final class HostedServiceTest {
     return assertThatExceptionOfType(KringleException.class)
         .isThrownBy(() -> get(call))
         .matches(failure -> failure.kind() == kind, "of kind " + kind);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  void memberThatHostsIsFoundAfterItsPauseAndTheRestartOfAnother(long seed) {
+    ring.close();
+    ring = SimulatedRing.builder().nodes(3).seed(seed).inlineHandlers().start();
+    List<String> names = IntStream.range(0, 20).mapToObj(number -> "service" + number).toList();
+    names.forEach(name -> ring.node(1).services().service(name).handle(request -> request));
+    ring.run(Duration.ofSeconds(2));
+
+    ring.pause(1, Duration.ofSeconds(12));
+    ring.run(Duration.ofSeconds(15));
+    ring.crash(2);
+    ring.restart(2);
+    get(ring.joined(2));
+
+    for (String name : names) {
+      for (int key = 0; key < 10; key++) {
+        assertThat(
+                get(ring.node(0).services().service(name).call("key" + key, new byte[1], OPTIONS)))
+            .hasSize(1);
+      }
+    }
   }
 
   @Test
