@@ -1,7 +1,9 @@
 package io.kringle.http.server;
 
+import io.kringle.common.Libc;
 import io.kringle.common.io.Pem;
 import io.kringle.common.io.TextInput;
+import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -49,10 +51,18 @@ public record PemFiles(Path chain, Path key) {
     }
     SslContext context =
         SslContextBuilder.forServer(privateKey, certificates)
-            .sslProvider(SslProvider.JDK)
+            .sslProvider(providerFor(privateKey))
             .protocols("TLSv1.3", "TLSv1.2")
             .build();
     return new Loaded(context, certificates, hosts(certificates.get(0)));
+  }
+
+  /** The JDK needs over 10 ms for a handshake. Netty cannot pass an Ed25519 key to BoringSSL. */
+  private static SslProvider providerFor(PrivateKey key) {
+    boolean isSupported = List.of("EC", "RSA").contains(key.getAlgorithm());
+    return isSupported && !Libc.isMusl() && OpenSsl.isAvailable()
+        ? SslProvider.OPENSSL
+        : SslProvider.JDK;
   }
 
   private static List<String> hosts(X509Certificate certificate) throws GeneralSecurityException {

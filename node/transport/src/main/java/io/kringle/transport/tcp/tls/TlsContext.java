@@ -1,5 +1,6 @@
 package io.kringle.transport.tcp.tls;
 
+import io.kringle.common.Libc;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
@@ -7,13 +8,10 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -39,21 +37,16 @@ public final class TlsContext {
   private @Nullable SslContext server;
 
   public TlsContext(PrivateKey key, List<X509Certificate> chain) {
-    this(key, chain, hasBoringSsl() ? SslProvider.OPENSSL : SslProvider.JDK);
+    this(
+        key,
+        chain,
+        !Libc.isMusl() && OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK);
   }
 
   /** Creates a context whose engines are those of the given provider. */
   public TlsContext(PrivateKey key, List<X509Certificate> chain, SslProvider provider) {
     this.provider = provider;
     this.keys = new NodeKeyManager(key, chain);
-  }
-
-  /** The library is built for glibc. With musl, the attempt to load it may crash the JVM. */
-  private static boolean hasBoringSsl() {
-    return Stream.of("/lib/ld-musl-x86_64.so.1", "/lib/ld-musl-aarch64.so.1")
-            .map(Path::of)
-            .noneMatch(Files::exists)
-        && OpenSsl.isAvailable();
   }
 
   /** Returns a new context of the JDK, for blocking sockets. */
