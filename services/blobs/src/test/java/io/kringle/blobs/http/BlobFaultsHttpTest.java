@@ -10,11 +10,13 @@ import io.kringle.Kringle;
 import io.kringle.KringleBlobs;
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
+import io.kringle.Registration;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.http.HttpFrontend;
 import io.kringle.node.spi.NodeFuture;
 import io.kringle.spi.Frontend;
 import io.kringle.spi.FrontendContext;
+import io.kringle.spi.GatewayLinks;
 import io.kringle.spi.GatewaySettings;
 import io.kringle.spi.HttpSettings;
 import io.kringle.testkit.Await;
@@ -140,6 +142,9 @@ final class BlobFaultsHttpTest {
     HttpSettings http = new HttpSettings("127.0.0.1", 0, List.of(), 1, timeout, gateway);
     FrontendContext context =
         new FrontendContext(node, Optional.empty(), Optional.of(http), List.of());
+    Registration listed = () -> {};
+    context.shared(
+        GatewayLinks.class, () -> proxy(GatewayLinks.class, (self, method, any) -> listed));
     server = Await.join(new HttpFrontend().start(context)).orElseThrow();
   }
 
