@@ -1,6 +1,6 @@
 package io.kringle.http.server;
 
-import io.kringle.common.Libc;
+import io.kringle.common.io.Libc;
 import io.kringle.common.io.Pem;
 import io.kringle.common.io.TextInput;
 import io.netty.handler.ssl.OpenSsl;

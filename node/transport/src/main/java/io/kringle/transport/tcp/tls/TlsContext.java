@@ -1,6 +1,6 @@
 package io.kringle.transport.tcp.tls;
 
-import io.kringle.common.Libc;
+import io.kringle.common.io.Libc;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;

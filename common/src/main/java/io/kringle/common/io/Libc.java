@@ -1,4 +1,4 @@
-package io.kringle.common;
+package io.kringle.common.io;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
