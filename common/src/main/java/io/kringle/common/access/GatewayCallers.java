@@ -3,8 +3,10 @@ package io.kringle.common.access;
 import io.kringle.common.FairShare;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -25,6 +27,9 @@ public final class GatewayCallers {
 
   /** Whether {@link #tokens} is empty, for readers that must not pay for the lock. */
   private volatile boolean isIdle = true;
+
+  /** Used only in steps of the node. */
+  private final Set<Runnable> ofStack = new HashSet<>();
 
   /** Returns the resource of a record. */
   public static String record(String key) {
@@ -75,6 +80,23 @@ public final class GatewayCallers {
         end.run();
       }
     }
+  }
+
+  /** As {@link #begin}, for a change by a protocol, which never ends if its stack fails. */
+  public Runnable beginInStack(String token, String resource) {
+    Runnable end = begin(token, List.of(resource));
+    ofStack.add(end);
+    return () -> {
+      if (ofStack.remove(end)) {
+        end.run();
+      }
+    };
+  }
+
+  /** Ends the changes of a stack that has been replaced. */
+  public void stackReplaced() {
+    ofStack.forEach(Runnable::run);
+    ofStack.clear();
   }
 
   /** Notes that a token changes some resources, until the result is run once. */

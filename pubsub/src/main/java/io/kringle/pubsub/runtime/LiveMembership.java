@@ -79,6 +79,10 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
   /** The group would take a member that just vanishes for lost, and blame one of its messages. */
   @Override
   CompletionStage<Void> reclaim() {
+    if (!calls.isConnected()) {
+      // While the node waits for its storage, neither a call nor a timer would end.
+      return super.reclaim();
+    }
     CompletableFuture<Void> over = new CompletableFuture<>();
     after(STOP_TIMEOUT, () -> over.complete(null));
     var unused = disconnect().onLoop().whenComplete((left, failure) -> over.complete(null));

@@ -39,6 +39,7 @@ final class DeadPeers {
       return false;
     }
     EpollTcpInfo tcp = linux.tcpInfo();
-    return tcp.retransmits() > 0 && tcp.lastAckRecv() > MAX_SILENCE_MILLIS;
+    // A peer whose window is closed gets probes instead of data.
+    return (tcp.retransmits() > 0 || tcp.probes() > 1) && tcp.lastAckRecv() > MAX_SILENCE_MILLIS;
   }
 }

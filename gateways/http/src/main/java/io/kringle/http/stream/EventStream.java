@@ -153,7 +153,8 @@ public final class EventStream implements ResponseStream {
 
   @Override
   public void close() {
-    events.discard();
+    // The owner may still withdraw events that were not sent.
     release.run();
+    events.discard();
   }
 }

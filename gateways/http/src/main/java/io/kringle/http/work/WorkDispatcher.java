@@ -54,6 +54,9 @@ public final class WorkDispatcher {
     /** Guarded by the dispatcher. */
     private boolean isDispatched;
 
+    /** Whether it is too late to start it. Guarded by the dispatcher. */
+    private boolean isLate;
+
     private final BooleanSupplier heartbeat;
 
     private Result(BooleanSupplier heartbeat) {
@@ -136,6 +139,7 @@ public final class WorkDispatcher {
     synchronized (this) {
       // Also if the item has started, perhaps with too little time left.
       isOverloaded = true;
+      item.result().isLate = true;
       if (!waiting.remove(item)) {
         return;
       }
@@ -213,7 +217,7 @@ public final class WorkDispatcher {
     item.result().isDispatched = true;
     to.progress.begun(System.nanoTime(), item.stallTimeout());
     to.unanswered.put(item.number(), item);
-    to.unsent.add(item.number());
+
     return Optional.of(() -> to.deliver(item));
   }
 
@@ -229,8 +233,8 @@ public final class WorkDispatcher {
     /** Guarded by the dispatcher. */
     private final Map<Long, Item> unanswered = new LinkedHashMap<>();
 
-    /** The items whose events have not left this node. */
-    private final Set<Long> unsent = ConcurrentHashMap.newKeySet();
+    /** The events of the items, until they have left this node. */
+    private final Map<Long, QueuedEvent> unsent = new ConcurrentHashMap<>();
 
     private Worker(EventQueue events, int concurrency, boolean confirms) {
       this.confirms = confirms;
@@ -248,6 +252,7 @@ public final class WorkDispatcher {
 
     private void deliver(Item item) {
       QueuedEvent event = item.event().apply(item.number());
+      unsent.put(item.number(), event);
       var unusedSent = event.sent().thenRun(() -> sent(item));
       events.offer(event);
       // Registered only now, so that the event "over" follows the item in the queue.
@@ -333,7 +338,7 @@ public final class WorkDispatcher {
     boolean handOver(long number) {
       synchronized (WorkDispatcher.this) {
         Item item = unanswered.get(number);
-        if (item == null || item.result().isDone() || workers.isEmpty()) {
+        if (item == null || item.result().isDone() || item.result().isLate || workers.isEmpty()) {
           return false;
         }
         unanswered.remove(number);
@@ -361,7 +366,13 @@ public final class WorkDispatcher {
 
     /** Fails the items that were sent as lost: the client may have handled any of them. */
     void disconnect() {
-      List.copyOf(unsent).forEach(this::handOver);
+      // An event that the connection has begun to send may still arrive.
+      List<Long> withdrawn =
+          unsent.entrySet().stream()
+              .filter(each -> events.remove(each.getValue()))
+              .map(Map.Entry::getKey)
+              .toList();
+      withdrawn.forEach(this::handOver);
       Map<Long, Item> all;
       synchronized (WorkDispatcher.this) {
         all = new LinkedHashMap<>(unanswered);
@@ -370,7 +381,8 @@ public final class WorkDispatcher {
       UnfinishedException lost =
           UnfinishedException.lost(
               "the event stream that delivers calls or tasks to the HTTP worker was closed");
-      all.values().forEach(each -> each.fail(unsent.contains(each.number()) ? noClient() : lost));
+      all.values()
+          .forEach(each -> each.fail(withdrawn.contains(each.number()) ? noClient() : lost));
       all.values().forEach(each -> each.result().released.complete(null));
       ended.complete(null);
     }

@@ -25,6 +25,7 @@ public record LiveTokens(
 
   @Override
   public void attach(ProtocolStack stack) {
+    callers.stackReplaced();
     stack.chargeTo(callers);
   }
 

@@ -53,6 +53,8 @@ final class Draft {
   /** For whom the record counts. A token that is out of space can still delete it. */
   private Optional<String> payer = Optional.empty();
 
+  private boolean hasSent;
+
   /** Creates a draft whose messages get ids from {@code firstId} on. */
   Draft(EntitySnapshot snapshot, LongSupplier clock, long firstId) {
     EntityMetadata metadata = snapshot.metadata();
@@ -140,8 +142,10 @@ final class Draft {
 
   void apply(Transition transition) {
     needsWrite |= hasEffect(transition);
-    if (hasEffect(transition) && !isPlainDeletion(transition)) {
-      payer = transition.payer();
+    hasSent |= !transition.messages().isEmpty();
+    if (hasEffect(transition)) {
+      boolean onlyShrinks = transition.isDeleted() && !hasSent && transition.timers().isEmpty();
+      payer = onlyShrinks ? Optional.empty() : transition.payer();
     }
     state = transition.state();
     if (transition.isDeleted()) {
@@ -163,12 +167,6 @@ final class Draft {
       removeTimer(change.name());
       started(change, ofTimers).ifPresent(this::put);
     }
-  }
-
-  private static boolean isPlainDeletion(Transition transition) {
-    return transition.isDeleted()
-        && transition.messages().isEmpty()
-        && transition.timers().isEmpty();
   }
 
   /** A message to an entity counts for the host of that entity, when it has an effect. */

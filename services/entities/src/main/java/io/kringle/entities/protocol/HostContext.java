@@ -44,9 +44,8 @@ record HostContext(
     Runnable end =
         callers
             .get()
-            .begin(
-                payer.orElse(FairShare.ANONYMOUS),
-                List.of(GatewayCallers.record(entity.recordKey())));
+            .beginInStack(
+                payer.orElse(FairShare.ANONYMOUS), GatewayCallers.record(entity.recordKey()));
     write.accept(
         result -> {
           end.run();
