@@ -76,7 +76,7 @@ record TaskWorkers(
         done.whenComplete(
             (result, failure) -> {
               if (done.isCancelled()) {
-                revoked(attempt, isLong && !worked.isDone());
+                revoked(node, attempt, isLong && !worked.isDone());
               }
             });
     return done;
@@ -106,11 +106,17 @@ record TaskWorkers(
     }
   }
 
-  private void revoked(TaskChecker.Attempt attempt, boolean wasSendingHeartbeats) {
+  private void revoked(
+      Application node, TaskChecker.Attempt attempt, boolean wasSendingHeartbeats) {
     if (wasSendingHeartbeats && context.isUndisturbed()) {
       checker.interruptedDespiteHeartbeats(attempt.run);
     }
     checker.retries.discard(attempt.run);
-    checker.over(attempt);
+    // A graceful stop hands a task back, and uses up no attempt.
+    if (node.machine().isLeaving()) {
+      checker.end(attempt, TaskChecker.Outcome.RETURNED);
+    } else {
+      checker.over(attempt);
+    }
   }
 }
