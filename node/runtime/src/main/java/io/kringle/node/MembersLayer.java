@@ -287,6 +287,9 @@ final class MembersLayer implements ClientDirectory, RingListener {
                     && ok.value() instanceof NodeMessage.MemberReply reply) {
                   lastSeen.putNewest(leaf.id(), reply.profile().toMember(leaf));
                   replication.ifPresent(local -> local.learnReplicas(leaf, reply.replicas()));
+                } else if (leaves().peers().contains(leaf)) {
+                  // A follower that assumes too many replicas would overlook its removal.
+                  context.world().after(NAME_QUERY_DELAY, () -> queryName(leaf));
                 }
               });
     }

@@ -81,12 +81,13 @@ public final class StaleReplicaCheck {
         || checks.getOrDefault(group.replica.arc, NEVER).count() >= MAX_UNANSWERED;
   }
 
+  /** The leader's number of replicas decides, which differs while an operator changes it. */
   private boolean isWanted(RaftGroup group) {
     Neighbourhood around = Neighbourhood.of(node, group.replica.configuration().voters());
     Id from = group.replica.range().from();
+    int replicas = node.replicaCounts.of(group.replica.leader().orElseThrow().id());
     return !around.isEmpty()
-        && Configuration.contains(
-            around.desiredReplicas(from, node.config.replicas()), node.self());
+        && Configuration.contains(around.desiredReplicas(from, replicas), node.self());
   }
 
   /**

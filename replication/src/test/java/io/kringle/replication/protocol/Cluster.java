@@ -129,6 +129,9 @@ public final class Cluster {
     /** Whether its JVM never stops compiling, from the next start on. */
     public boolean isCompiling;
 
+    /** Its settings, from the next start on. */
+    ReplicationConfig settings = config;
+
     public FakeRing ring;
     public Replication replication;
     public FakeRouting routing;
@@ -169,7 +172,7 @@ public final class Cluster {
       world = new CheckedWorld(isCompiling ? compiling(bare) : bare, this::check);
       routing = new FakeRouting(world, codec, ring, key -> closest(this, key));
 
-      replication = new Replication(world, codec, ring, routing, config, disk.open(world));
+      replication = new Replication(world, codec, ring, routing, settings, disk.open(world));
 
       assembled.accept(replication);
       if (recoversAfter.isZero()) {
