@@ -104,8 +104,8 @@ public record NodeInfo(
    * @param learners the nodes that are still receiving the records and do not vote yet
    * @param records the estimated number of stored records, including deleted keys and the records
    *     of other features; {@link KringleStore#count} counts the keys of the store. While the node
-   *     warms up or loads a sample from disk, it is the previous estimate, or 1. It is 0 for a
-   *     client whose token may not monitor the whole ring
+   *     loads a sample from disk, it is the previous estimate, or 1. It is 0 for a client whose
+   *     token may not monitor the whole ring
    * @param applied the index of the last log entry applied to the records
    * @param lags the replication lag of the group's other nodes; empty unless this replica is the
    *     leader

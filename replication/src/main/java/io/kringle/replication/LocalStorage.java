@@ -2,7 +2,6 @@ package io.kringle.replication;
 
 import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -12,11 +11,6 @@ public interface LocalStorage {
 
   /** Returns a new loader, for an activity that no request starts. */
   ItemLoader newLoader();
-
-  /** Returns how long a new leader should put off the reads that no caller waits for. */
-  default Duration backgroundDelay() {
-    return Duration.ZERO;
-  }
 
   /** Returns the budget that all in-memory state of this node's leaders shares. */
   LeaderMemory memory();

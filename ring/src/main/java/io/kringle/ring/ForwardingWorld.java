@@ -78,9 +78,4 @@ public class ForwardingWorld implements World {
   public void contain(String where, RuntimeException fault) {
     world.contain(where, fault);
   }
-
-  @Override
-  public Duration compilationTime() {
-    return world.compilationTime();
-  }
 }

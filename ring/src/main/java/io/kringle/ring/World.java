@@ -4,7 +4,6 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Scheduler;
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.util.NoSuchElementException;
 import java.util.function.Consumer;
 
@@ -101,10 +100,5 @@ public interface World extends Scheduler {
   /** Returns the node's connections. */
   default Links links() {
     return Links.NONE;
-  }
-
-  /** Returns the time that the JVM has spent on compiling so far; zero in a simulation. */
-  default Duration compilationTime() {
-    return Duration.ZERO;
   }
 }

@@ -56,13 +56,6 @@ public final class ArcHealthCheck {
     return status(group, group.tally.of(group.replica.range()));
   }
 
-  /** Returns the status for a leader lookup, which a strained node does not delay by a count. */
-  public static ArcStatus statusForLookup(RaftGroup group) {
-    return group.replica.node.warmUp.isStrained()
-        ? status(group, group.tally.latest())
-        : status(group);
-  }
-
   /** Returns the status with a given number of records. */
   public static ArcStatus status(RaftGroup group, long records) {
     Replica replica = group.replica;

@@ -28,17 +28,12 @@ public final class RecordTally {
     this.counting = counting;
   }
 
-  /** Returns the previous count, but at least 1. */
-  long latest() {
-    return Math.max(1, count);
-  }
-
-  /** While the sample is being loaded from disk, returns the {@link #latest} count. */
+  /** While the sample is being loaded from disk, returns the previous count, but at least 1. */
   public long of(Arc wanted) {
     boolean isGood = wanted.equals(arc) && world.now() - countedAt < CACHE_TTL;
     if (count < CHEAP || !isGood) {
       if (!prefetch.isReady(reader -> reader.count(wanted), () -> of(wanted))) {
-        return latest();
+        return Math.max(1, count);
       }
       arc = wanted;
       countedAt = world.now();

@@ -185,8 +185,7 @@ public record ReplicaCreation(
             false,
             false,
             !hasSpace,
-            WritePressure.NONE,
-            false));
+            WritePressure.NONE));
   }
 
   private boolean isFree(SnapshotMessage.InstallSnapshot offer) {

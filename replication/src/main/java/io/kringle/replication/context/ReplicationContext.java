@@ -40,7 +40,7 @@ public final class ReplicationContext extends RequestContext {
 
   public final PressureMonitor pressure;
   public final LeaderMemory leaderMemory;
-  public final WarmUp warmUp;
+
   public final KeyIndex keyIndex;
 
   public final Replicas replicas;
@@ -149,7 +149,6 @@ public final class ReplicationContext extends RequestContext {
     this.journal = new Journal(world, storage);
     this.pressure = new PressureMonitor(world, storage);
 
-    this.warmUp = new WarmUp(world, () -> counters.applied);
     this.keyIndex = new KeyIndex(this);
     this.waiting = new WaitingRequests(storage, callers);
     this.leaderMemory = new LeaderMemory(world);

@@ -98,7 +98,6 @@ public sealed interface LogMessage extends ReplicationMessage {
    * @param mergeable whether the member has all records, and so can take part in a merge
    * @param exhausted whether its storage rejects even values that the leader has accepted
    * @param pressure how far its storage is behind with earlier writes
-   * @param warmingUp whether the member's JVM is still compiling after its start
    */
   record AppendReply(
       long arc,
@@ -113,8 +112,7 @@ public sealed interface LogMessage extends ReplicationMessage {
       boolean leased,
       boolean mergeable,
       boolean exhausted,
-      WritePressure pressure,
-      boolean warmingUp)
+      WritePressure pressure)
       implements LogMessage, Promise {
     public AppendReply {
       FieldRanges.sameLineage(generation, term);
@@ -138,8 +136,7 @@ public sealed interface LogMessage extends ReplicationMessage {
           leased,
           mergeable,
           exhausted,
-          pressure,
-          warmingUp);
+          pressure);
     }
 
     /** The index that a member without any state of the arc reports. */

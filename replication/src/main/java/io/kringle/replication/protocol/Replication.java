@@ -323,11 +323,6 @@ public final class Replication {
     return initialReplicas.isComplete();
   }
 
-  /** Whether this node has just started, and is still too slow for the load of its arcs. */
-  public boolean isWarmingUp() {
-    return node.warmUp.isStrained();
-  }
-
   /** Returns the setting {@code replicas}. */
   public int replicas() {
     return node.config.replicas();
@@ -350,7 +345,6 @@ public final class Replication {
     storageRecovery.ifPresent(StorageRecovery::tick);
     spaceMonitor.tick();
     initialReplicas.tick();
-    node.warmUp.tick(initialReplicas.isComplete());
     node.deadSince.keySet().removeIf(id -> !node.ring.isFailed(id));
     node.liveness.retainOnly(node::isGroupMember);
     for (RaftGroup group : List.copyOf(groups.all())) {

@@ -310,7 +310,6 @@ public final class Follower {
             replica.lease.covers(ofRound),
             replica.hasAllRecords(),
             replica.node.spaceLevel() == SpaceLevel.FULL,
-            reported,
-            !replica.node.warmUp.mayLead()));
+            reported));
   }
 }

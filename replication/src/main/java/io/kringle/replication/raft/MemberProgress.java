@@ -83,8 +83,6 @@ public final class MemberProgress {
 
   long entriesSentAt;
 
-  boolean isWarmingUp;
-
   /** Whether the latest entries came soon after earlier ones, so that more are likely. */
   boolean expectsEntries;
 
@@ -138,11 +136,6 @@ public final class MemberProgress {
   /** Whether the member's disk is neither slow nor behind. */
   public boolean keepsUp() {
     return pressure == WritePressure.NONE;
-  }
-
-  /** Whether the member has just started, and is still slow. */
-  public boolean isWarmingUp() {
-    return isWarmingUp;
   }
 
   public boolean hasSpace() {

@@ -219,7 +219,6 @@ final class Replicator {
     progress.exhausted = reply.exhausted();
     progress.pressure = reply.pressure();
     progress.mergeable = reply.mergeable();
-    progress.isWarmingUp = reply.warmingUp();
     if (reply.accepted()) {
       progress.accepted(reply.index());
       progress.catchingUp &= replica.log.last() - progress.match > node.config.log().entries() / 4;

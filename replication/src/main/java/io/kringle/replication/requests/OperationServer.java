@@ -176,8 +176,7 @@ public final class OperationServer {
     group.filter(each -> isSuspect(each, request)).ifPresent(each -> each.election.pingLeader());
     reply.accept(
         groups.leading(request.id()).isPresent()
-            ? new ClientMessage.Located(
-                node.self(), ArcHealthCheck.statusForLookup(group.orElseThrow()))
+            ? new ClientMessage.Located(node.self(), ArcHealthCheck.status(group.orElseThrow()))
             : elsewhere(request.id()));
   }
 

@@ -65,11 +65,6 @@ public final class ReplicatedService<S extends ServiceState> {
     return host.collections.term(kind.collection(collection));
   }
 
-  /** Returns whether the visit of the shards is deferred now, or was within the last period. */
-  public boolean wasDeferringWithin(Duration period) {
-    return dispatcher.wasDeferringWithin(period);
-  }
-
   /** Returns whether a collection that this node leads has items, without building its state. */
   public boolean hasItems(Id collection) {
     return !host.collections.items(kind.collection(collection), "", 1).isEmpty();

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** Passes the requests and events of a replicated service to the handlers that it has defined. */
@@ -38,8 +37,6 @@ final class RequestDispatcher<S extends ServiceState>
 
   /** The number of fixed collections that were visited since the latest change of leadership. */
   private int visited;
-
-  private OptionalLong deferredUntil = OptionalLong.empty();
 
   RequestDispatcher(ServiceHost host, ServiceBuilder<S> definition, StateCache<S> states) {
     this.host = host;
@@ -104,17 +101,8 @@ final class RequestDispatcher<S extends ServiceState>
     states.dropEndedTerms();
     if (!definition.fixed.isEmpty()) {
       visited = 0;
-      Duration delay =
-          definition.mayDeferLoading ? host.storage().backgroundDelay() : Duration.ZERO;
-      if (!delay.isZero()) {
-        deferredUntil = OptionalLong.of(host.world().now() + delay.toNanos());
-      }
-      load.within(delay);
+      load.within(Duration.ZERO);
     }
-  }
-
-  boolean wasDeferringWithin(Duration period) {
-    return deferredUntil.stream().anyMatch(end -> host.world().now() - end < period.toNanos());
   }
 
   private void loadFixed() {

@@ -47,7 +47,6 @@ public final class ServiceBuilder<S extends ServiceState> {
   Predicate<Id> isOwn = collection -> true;
   BiPredicate<StoredItems, LeaderTerm> isLoadedAtOnce = (items, term) -> false;
   Runnable afterLoadingAtOnce = () -> {};
-  boolean mayDeferLoading;
   Consumer<ServiceContext> loaderReads = context -> context.stored().page("", PREFETCH_BYTES);
   BiConsumer<LeaderRequest<?>, ItemPrefetcher> requestReads = (request, items) -> {};
   BiConsumer<Id, LeaderRequest<?>> otherReads = (collection, request) -> {};
@@ -234,15 +233,6 @@ public final class ServiceBuilder<S extends ServiceState> {
    */
   public ServiceBuilder<S> afterLoadingAtOnce(Runnable action) {
     afterLoadingAtOnce = action;
-    return this;
-  }
-
-  /**
-   * Lets a leader that has just started under load visit the shards a few seconds after its term
-   * starts. A request still loads its shard at once.
-   */
-  public ServiceBuilder<S> mayDeferLoading() {
-    mayDeferLoading = true;
     return this;
   }
 

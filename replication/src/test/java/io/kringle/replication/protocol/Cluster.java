@@ -16,7 +16,6 @@ import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.service.ClientIdentities;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.ForwardingWorld;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
@@ -126,9 +125,6 @@ public final class Cluster {
     /** How long it speaks to its groups already, before the ring knows that it has started. */
     Duration joinsAfter = Duration.ZERO;
 
-    /** Whether its JVM never stops compiling, from the next start on. */
-    public boolean isCompiling;
-
     /** Its settings, from the next start on. */
     ReplicationConfig settings = config;
 
@@ -159,17 +155,8 @@ public final class Cluster {
       }
     }
 
-    private World compiling(World bare) {
-      return new ForwardingWorld(bare) {
-        @Override
-        public Duration compilationTime() {
-          return Duration.ofNanos(simulation.now());
-        }
-      };
-    }
-
     private Inbound assemble(World bare) {
-      world = new CheckedWorld(isCompiling ? compiling(bare) : bare, this::check);
+      world = new CheckedWorld(bare, this::check);
       routing = new FakeRouting(world, codec, ring, key -> closest(this, key));
 
       replication = new Replication(world, codec, ring, routing, settings, disk.open(world));

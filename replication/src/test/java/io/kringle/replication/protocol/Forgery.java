@@ -188,8 +188,7 @@ enum Forgery {
           false,
           false,
           false,
-          WritePressure.NONE,
-          false);
+          WritePressure.NONE);
     }
   },
   STANDING {

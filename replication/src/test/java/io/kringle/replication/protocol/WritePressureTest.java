@@ -115,27 +115,6 @@ final class WritePressureTest {
   }
 
   @Test
-  void aSlowLeaderHandsOverEvenToAFollowerThatIsWarmingUp() {
-    for (Cluster.Node follower : followers) {
-      follower.isCompiling = true;
-      follower.kill();
-      follower.restart();
-      assertThat(cluster.settles(Duration.ofSeconds(30))).isTrue();
-    }
-    for (int i = 0; i < 500; i++) {
-      leader.write(new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v"))), TICK);
-      cluster.run(Duration.ofMillis(2));
-    }
-    assertThat(leader.groups().get(0).replica.node.warmUp.isLoaded()).isTrue();
-    assertThat(leadsKey(leader)).isTrue();
-
-    press(WritePressure.HIGH, List.of(leader));
-
-    assertThat(leader.put("k", "more").isOk()).isTrue();
-    assertThat(leadsKey(leader)).isFalse();
-  }
-
-  @Test
   void oneStalledFollowerDelaysNobodyAndCatchesUpFromTheLog() {
     Cluster.Node stalled = followers.get(0);
     press(WritePressure.STALLED, List.of(stalled));

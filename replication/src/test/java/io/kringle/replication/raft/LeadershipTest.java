@@ -84,8 +84,7 @@ final class LeadershipTest {
             leased,
             false,
             false,
-            WritePressure.NONE,
-            false));
+            WritePressure.NONE));
   }
 
   /** A round begins now, and one member grants the lease in its answer. */
@@ -135,8 +134,7 @@ final class LeadershipTest {
             false,
             false,
             false,
-            WritePressure.NONE,
-            false));
+            WritePressure.NONE));
 
     assertThat(here.replica.applied()).isEqualTo(last);
   }
@@ -256,8 +254,7 @@ final class LeadershipTest {
             true,
             false,
             false,
-            WritePressure.NONE,
-            false));
+            WritePressure.NONE));
     here.world.run(Duration.ZERO);
     assertThat(here.world.take(ElectionMessage.TimeoutNow.class, A)).isNotEmpty();
     assertThat(leadership.lease.isHeld()).isFalse();

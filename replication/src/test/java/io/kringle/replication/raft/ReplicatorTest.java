@@ -120,8 +120,7 @@ final class ReplicatorTest {
             false,
             false,
             !hasSpace,
-            WritePressure.NONE,
-            false));
+            WritePressure.NONE));
   }
 
   @Test

@@ -93,10 +93,6 @@ public final class MemberHealth extends HealthCheck implements RingListener {
         .filter(any -> isOutnumbered())
         .ifPresent(text -> report.problem(Finding.OTHER_RING, text));
     if (!hasSettled && !report.hasProblems()) {
-      if (replication.isWarmingUp()) {
-        report.problem(
-            Finding.NODE_STARTING, "the node is warming up under load, for at most two minutes");
-      }
       layers
           .ask(Layer::pendingStart)
           .forEach(

@@ -13,8 +13,6 @@ import io.kringle.ring.TimeOfDay;
 import io.kringle.ring.World;
 import io.kringle.transport.tcp.TcpTransport;
 import io.netty.util.concurrent.EventExecutor;
-import java.lang.management.CompilationMXBean;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -110,14 +108,6 @@ final class ActorWorld implements World {
   @Override
   public long maxHeapBytes() {
     return HeapShares.maxHeapBytes();
-  }
-
-  @Override
-  public Duration compilationTime() {
-    CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
-    return compiler == null || !compiler.isCompilationTimeMonitoringSupported()
-        ? Duration.ZERO
-        : Duration.ofMillis(compiler.getTotalCompilationTime());
   }
 
   @Override

@@ -317,10 +317,9 @@ public final class MembershipChanger implements Leadership.Placement {
   }
 
   /**
-   * Transfers leadership to the arc's owner, unless that would trade a fast disk for a slow one, or
-   * the owner is still warming up. A leader with a slow disk transfers it to any member that keeps
-   * up, even to a cold one; one that should not be a member, or is out of space, to any ready
-   * member.
+   * Transfers leadership to the arc's owner, unless that would trade a fast disk for a slow one. A
+   * leader with a slow disk transfers it to any member that keeps up; one that should not be a
+   * member, or is out of space, to any ready member.
    */
   private void handOver(Configuration now, List<Peer> desired) {
     Peer owner = desired.get(0);
@@ -331,8 +330,7 @@ public final class MembershipChanger implements Leadership.Placement {
       return;
     }
     List<Peer> ready = desired.stream().filter(peer -> isReady(now, peer)).toList();
-    Predicate<Peer> isBest =
-        peer -> keepsUp(peer) && !isCold(peer) && (mustYield || isSlow || peer.equals(owner));
+    Predicate<Peer> isBest = peer -> keepsUp(peer) && (mustYield || isSlow || peer.equals(owner));
     Predicate<Peer> isSecondBest =
         peer -> mustYield || (isSlow && (keepsUp(peer) || peer.equals(owner)));
     Stream.concat(ready.stream().filter(isBest), ready.stream().filter(isSecondBest))
@@ -340,32 +338,22 @@ public final class MembershipChanger implements Leadership.Placement {
         .ifPresent(this::handOver);
   }
 
-  /** Whether a member has started too recently for the present load. */
-  private boolean isCold(Peer member) {
-    return node.warmUp.isLoaded()
-        && leadership.progress(member).filter(MemberProgress::isWarmingUp).isPresent();
-  }
-
   private boolean keepsUp(Peer member) {
     return leadership.progress(member).filter(MemberProgress::keepsUp).isPresent();
   }
 
   /**
-   * Transfers leadership to the nearest voter that is ready, and if possible warm, before a
-   * graceful stop. If all voters stop, it adds one that stays.
+   * Transfers leadership to the nearest voter that is ready, before a graceful stop. If all voters
+   * stop, it adds one that stays.
    */
   private void transferBeforeStop(Configuration now) {
     Id from = now.arc().from();
     now.voters().stream()
         .filter(voter -> !node.isSelf(voter) && isReady(now, voter))
-        .reduce((one, other) -> isBetterSuccessor(one, other, from) ? one : other)
+        .reduce((one, other) -> from.isCloserTo(one.id(), other.id()) ? one : other)
         .ifPresentOrElse(
             leadership.transfer::begin,
             () -> neighbourhoods.around(now).ifPresent(around -> saveMajority(now, around)));
-  }
-
-  private boolean isBetterSuccessor(Peer one, Peer other, Id from) {
-    return isCold(one) == isCold(other) ? from.isCloserTo(one.id(), other.id()) : isCold(other);
   }
 
   private void handOver(Peer successor) {

@@ -55,7 +55,7 @@ public final class Sweeper {
   }
 
   void begin() {
-    timer = node.world.after(BETWEEN_CHUNKS.plus(node.warmUp.backgroundDelay()), this::step);
+    timer = node.world.after(BETWEEN_CHUNKS, this::step);
   }
 
   /** Starts over, as after an election, because the data was replaced. */

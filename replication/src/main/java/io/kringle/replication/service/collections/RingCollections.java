@@ -202,11 +202,6 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
   }
 
   @Override
-  public Duration backgroundDelay() {
-    return node.warmUp.backgroundDelay();
-  }
-
-  @Override
   public StorageSpace space() {
     return node.space();
   }

@@ -53,8 +53,6 @@ final class MembershipChangerTest {
   /** Whether members take entries, and have not come to the leader's latest question. */
   private boolean answersAreOld;
 
-  private boolean areWarmingUp;
-
   private void lead(Arc arc, List<Peer> voters, List<Peer> learners) {
     here = new ReplicaFixture(arc, voters, learners);
     here.ring.see(List.of(BEFORE, SELF, AFTER, NEXT, FAR), List.of(UNSEEN.id()));
@@ -118,8 +116,7 @@ final class MembershipChangerTest {
             false,
             false,
             false,
-            WritePressure.NONE,
-            areWarmingUp));
+            WritePressure.NONE));
   }
 
   /** The numbers of the voters, and after a plus those of the learners. */
@@ -270,26 +267,5 @@ final class MembershipChangerTest {
     here.node.setSpace(StorageSpace.Disk.of(SpaceLevel.FULL), 0);
     pass(Duration.ofMillis(500), BEFORE, AFTER);
     assertThat(handedOverTo(AFTER)).isNotEmpty();
-  }
-
-  @Test
-  void underLoadTheOwnerGetsTheLeadershipOnlyOnceItHasWarmedUp() {
-    leadForWarmingOwner();
-    here.node.counters.applied += 1_000;
-    pass(Duration.ofSeconds(5), AFTER, NEXT);
-    assertThat(here.world.take(ElectionMessage.TimeoutNow.class, AFTER)).isEmpty();
-    areWarmingUp = false;
-    passUntil(leadership.transfer::isInFlight, AFTER, NEXT);
-  }
-
-  @Test
-  void withoutLoadAnOwnerThatIsWarmingUpGetsTheLeadership() {
-    leadForWarmingOwner();
-    passUntil(leadership.transfer::isInFlight, AFTER, NEXT);
-  }
-
-  private void leadForWarmingOwner() {
-    areWarmingUp = true;
-    lead(Arc.owned(SELF.id(), AFTER.id(), NEXT.id()), List.of(SELF, AFTER, NEXT), List.of());
   }
 }

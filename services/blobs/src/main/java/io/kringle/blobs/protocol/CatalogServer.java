@@ -112,7 +112,6 @@ final class CatalogServer {
                 "the blob catalog",
                 (items, term) -> isEnabled && !items.page("", 1).isEmpty())
             .afterLoadingAtOnce(this::examineAll)
-            .mayDeferLoading()
             .prefetch(CatalogLeader::prefetchState, CatalogLeader::prefetchItems)
             .prefetchOthers(this::prefetchRun)
             .onRestore((key, item) -> restored(item))
@@ -377,10 +376,6 @@ final class CatalogServer {
    * that it does not serve. A shard that is still on disk is not served.
    */
   private boolean isChangingLeader() {
-    if (leaders.wasDeferringWithin(HAND_OVER)) {
-      // It may have handed over blobs whose shards it had not loaded.
-      return true;
-    }
     Id self = node.ring().self().id();
     boolean isUnserved = false;
     for (ArcStatus status : node.records().arcs()) {

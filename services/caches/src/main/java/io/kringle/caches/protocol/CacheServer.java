@@ -64,7 +64,6 @@ final class CacheServer {
             .query(CacheMessage.Describe.class, CacheServer::describe)
             .prefetch(context -> prefetchArc(context.term()), Shard::prefetchItems)
             .sharded(CacheLayout.SHARDS, "the caches", (items, term) -> false)
-            .mayDeferLoading()
             .start(host);
     nextGrouping = new Alarm(host.world(), this::groupAll);
     loader = host.newLoader();

@@ -114,8 +114,7 @@ final class PlantedBugs {
         false,
         false,
         false,
-        WritePressure.NONE,
-        false);
+        WritePressure.NONE);
   }
 
   /**
@@ -184,8 +183,7 @@ final class PlantedBugs {
         reply.leased(),
         false,
         !reply.hasSpace(),
-        reply.pressure(),
-        false);
+        reply.pressure());
   }
 
   /** A takeover that skips the read of a majority: every candidate claims to be up to date. */
@@ -279,8 +277,7 @@ final class PlantedBugs {
                     false,
                     false,
                     false,
-                    WritePressure.NONE,
-                    false);
+                    WritePressure.NONE);
             after(SHORTLY, () -> node.get().received(to, taken));
             return true;
           }

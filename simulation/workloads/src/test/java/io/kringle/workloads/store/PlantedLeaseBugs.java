@@ -138,8 +138,7 @@ final class PlantedLeaseBugs {
           true,
           false,
           false,
-          reply.pressure(),
-          false);
+          reply.pressure());
     }
   }
 
