@@ -242,7 +242,7 @@ public final class CollectionView {
     return Stream.iterate(
             Optional.of(page(type, range, before(range.start()), firstBytes)),
             Optional::isPresent,
-            page -> page.flatMap(Page::last).map(last -> page(type, range, last, PAGE_BYTES)))
+            page -> page.flatMap(known -> following(known, type, range, max)))
         .flatMap(page -> page.orElseThrow().items().entrySet().stream())
         .filter(each -> type.isInstance(each.getValue()))
         .map(each -> new Found<>(each.getKey(), type.cast(each.getValue())))
@@ -276,7 +276,14 @@ public final class CollectionView {
   }
 
   /** Items by key, and the key after which the next page starts, if there may be one. */
-  private record Page(Map<String, Message> items, Optional<String> last) {}
+  private record Page(Map<String, Message> items, Optional<String> last, int maxBytes) {}
+
+  /** The pages of a limited read grow gradually, because it mostly lacks only a few more items. */
+  private Optional<Page> following(
+      Page page, Class<? extends Message> type, KeyRange range, int max) {
+    int bytes = max == Integer.MAX_VALUE ? PAGE_BYTES : Math.min(PAGE_BYTES, 2 * page.maxBytes());
+    return page.last().map(last -> page(type, range, last, bytes));
+  }
 
   private Page page(Class<? extends Message> type, KeyRange range, String after, int maxBytes) {
     List<ItemCollections.Item> stored = collections.items(collection, after, maxBytes);
@@ -300,7 +307,7 @@ public final class CollectionView {
         break;
       }
     }
-    return new Page(items, last.filter(range::reaches));
+    return new Page(items, last.filter(range::reaches), maxBytes);
   }
 
   /** Returns a key shortly before {@code key}, or the empty key, which no item has. */
