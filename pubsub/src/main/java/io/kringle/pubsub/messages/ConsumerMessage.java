@@ -81,10 +81,15 @@ public sealed interface ConsumerMessage extends Message {
 
   /**
    * A message that a group has failed to handle, and the number of its failures; {@code last} is
-   * present if the message is due to become a dead letter.
+   * present if the message is due to become a dead letter, and {@code isFinal} says that its
+   * handler has asked for no retry.
    */
   record FailedMessage(
-      long sequence, int failures, Optional<LastFailure> last, @Added int losses) {}
+      long sequence,
+      int failures,
+      Optional<LastFailure> last,
+      @Added int losses,
+      @Added boolean isFinal) {}
 
   /** When, where and why the last attempt has failed; the time is in milliseconds since 1970. */
   record LastFailure(long time, String worker, String reason) {

@@ -13,6 +13,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.fixtures.FakeCollections;
+import io.kringle.pubsub.Rejection;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.ConsumerMessage;
@@ -414,8 +415,15 @@ public final class Cluster {
     final List<Integer> deliveries = new ArrayList<>();
     Consumer<Consumer<Boolean>> work = handled -> handled.accept(true);
 
+    Rejection failure = Rejection.NONE;
+
     Worker(Node node) {
       this.node = node;
+    }
+
+    @Override
+    public Rejection lastFailure() {
+      return failure;
     }
 
     public boolean hasJoined() {

@@ -149,7 +149,7 @@ class ConsumerLeaderTest {
 
     call(GROUP, report(3, List.of(), one));
     assertThat(state(GROUP).offset().orElseThrow().aside())
-        .containsExactly(new FailedMessage(1, 1, Optional.empty(), 0));
+        .containsExactly(new FailedMessage(1, 1, Optional.empty(), 0, false));
   }
 
   @Test
@@ -245,7 +245,7 @@ class ConsumerLeaderTest {
 
     node.publish(Cluster.TOPIC, "message");
     cluster.run(1);
-    List<FailedMessage> aside = List.of(new FailedMessage(1, 7, Optional.empty(), 0));
+    List<FailedMessage> aside = List.of(new FailedMessage(1, 7, Optional.empty(), 0, false));
     CommittedOffset offset = new CommittedOffset(1, List.of(), aside, true, 0);
     Id id = ConsumerMessage.collection(GROUP);
     Cluster.Node leader = cluster.ownerOf(id);

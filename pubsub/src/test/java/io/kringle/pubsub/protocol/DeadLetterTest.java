@@ -8,6 +8,7 @@ import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.node.spi.Envelope;
 import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.Rejection;
 import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Worker;
@@ -23,6 +24,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages that no member of a group can handle: others go on, and they become dead letters. */
 class DeadLetterTest {
@@ -213,6 +216,27 @@ class DeadLetterTest {
           .containsExactly("message 3", "message 5");
       assertThat(deliveriesOf(3).size()).as("tries").isBetween(5, 7);
     }
+  }
+
+  /** The crash comes before the report arrives, before its commit, or before the dead letter. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2, 5, 10, 20, 50, 100})
+  void finalFailureIsNotRetriedAfterDispatcherCrash(int crashAfterMillis) {
+    Cluster cluster = Cluster.real(1, 5);
+    Node dispatcher = dispatcher(cluster);
+    join(cluster, OPTIONS, sequence -> true, cluster.nodes.get(0) == dispatcher ? 1 : 0);
+    List<Consumer<Boolean>> held = new ArrayList<>();
+    workers.get(0).work = held::add;
+    workers.get(0).failure = new Rejection(Rejection.Kind.FINAL, "malformed");
+    publish(cluster, 1);
+
+    held.get(0).accept(false);
+    cluster.run(crashAfterMillis / 1_000.0);
+    cluster.simulation.kill(dispatcher.peer.id());
+    cluster.run(30);
+
+    assertThat(deliveriesOf(1)).containsExactly(1);
+    assertThat(deadLetters(cluster)).containsOnly("message 1");
   }
 
   private static Node dispatcher(Cluster cluster) {

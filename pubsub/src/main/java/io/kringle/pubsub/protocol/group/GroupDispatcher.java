@@ -294,7 +294,7 @@ public final class GroupDispatcher implements RelaySubscriber {
     stillValid(report.done(), report).forEach(sequence -> acknowledged(member, sequence));
     for (long sequence : stillValid(report.returned(), report)) {
       member.progress.finished();
-      failed(member, report.reasonOf(sequence));
+      rejected(member, report.reasonOf(sequence));
     }
     stillValid(report.declined(), report).forEach(sequence -> pending.revoke(sequence, member));
     stillValid(report.inFlight(), report)
@@ -338,6 +338,25 @@ public final class GroupDispatcher implements RelaySubscriber {
     }
   }
 
+  /**
+   * A member repeats a rejection until it is confirmed, so one of the previous dispatcher's
+   * deliveries may have been counted already, and is ignored. But a final one must still take
+   * effect, even before this dispatcher has received the message.
+   */
+  private void rejected(Member member, FailureReason reason) {
+    long sequence = reason.sequence();
+    FailedMessage earlier = progress.aside().get(sequence);
+    if (reason.isFinal() && (earlier == null || !earlier.isFinal())) {
+      pending.claim(sequence, member, context.world().now());
+      if (member.inFlight.containsKey(sequence) && !pending.has(sequence)) {
+        LastFailure last = new LastFailure(context.world().wallClock(), member.name, reason.text());
+        int failures = earlier == null ? 1 : earlier.failures() + 1;
+        progress.setAside(new FailedMessage(sequence, failures, Optional.of(last), 0, true));
+      }
+    }
+    failed(member, reason);
+  }
+
   /** Counts a failed delivery, and schedules a retry with jitter while other messages proceed. */
   private void failed(Member member, FailureReason reason) {
     long sequence = reason.sequence();
@@ -352,7 +371,8 @@ public final class GroupDispatcher implements RelaySubscriber {
               : Optional.of(
                   new LastFailure(context.world().wallClock(), member.name, reason.text()));
       if (progress.setAside(
-          new FailedMessage(sequence, message.failures, message.last, message.losses))) {
+          new FailedMessage(
+              sequence, message.failures, message.last, message.losses, message.isFinal))) {
         pending.setAside(message);
       }
       long mean = message.isFinal ? 0 : member.pauseMillis(message.failures);

@@ -50,7 +50,7 @@ final class PendingMessages {
     /** Present if the latest failure was that of a last attempt. */
     Optional<LastFailure> last = Optional.empty();
 
-    /** Whether its handler has asked for no retry. A new dispatcher tries it once more. */
+    /** Whether its handler has asked for no retry. */
     boolean isFinal;
 
     /** How often in a row its member was lost. */
@@ -76,6 +76,7 @@ final class PendingMessages {
         failures = earlier.failures();
         last = earlier.last();
         losses = earlier.losses();
+        isFinal = earlier.isFinal();
       }
     }
 
@@ -93,6 +94,10 @@ final class PendingMessages {
   @Nullable Pending unheldAfter(long sequence) {
     Map.Entry<Long, Pending> next = unheld.higherEntry(sequence);
     return next == null ? null : next.getValue();
+  }
+
+  boolean has(long sequence) {
+    return messages.containsKey(sequence);
   }
 
   boolean contains(Pending message) {
