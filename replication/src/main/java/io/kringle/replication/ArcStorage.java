@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Stores a node's replicas in four sorted tables, which are changed in atomic batches. Metadata is
- * keyed by arc number, the log by arc number and index, and records by id and key. The key index is
- * a set of keys, which the caller maintains. A committed batch is readable immediately, even before
- * it is durable. Batches become durable atomically, in commit order.
+ * keyed by arc number, the log by arc number and index, and records by id and key. The key index
+ * maps keys to their expiry, and the caller maintains it. A committed batch is readable
+ * immediately, even before it is durable. Batches become durable atomically, in commit order.
  *
  * <p>Reads are synchronous, and one that misses the cache blocks the node. So a step calls {@link
  * #prefetch} before it changes anything, and is repeated once the data is in memory (ADR 46).
@@ -105,6 +106,19 @@ public interface ArcStorage extends StorageReader {
     return true;
   }
 
+  /**
+   * Runs a long read on a snapshot of the records and the key index, without blocking. The snapshot
+   * has all earlier commits, and perhaps later {@linkplain #commitReplayable replayable} ones. An
+   * engine that has all data in memory may run the job within this call.
+   *
+   * @param job runs once, on any thread, so it must not touch the node's state. Its exception is
+   *     thrown on the node's thread
+   * @param done called on the node's thread; not after {@link #close}
+   */
+  default <T> void read(Function<StorageReader, T> job, Consumer<T> done) {
+    done.accept(job.apply(this));
+  }
+
   /** Returns a snapshot of the records, which the caller must close. */
   View view();
 
@@ -172,6 +186,14 @@ public interface ArcStorage extends StorageReader {
     /** As {@link StorageReader#scan}. */
     List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes);
 
+    /**
+     * Runs a job that scans this view, as {@link ArcStorage#read} does. The view may be closed
+     * meanwhile.
+     */
+    default <T> void read(Supplier<T> job, Consumer<T> done) {
+      done.accept(job.get());
+    }
+
     @Override
     void close();
   }
@@ -204,8 +226,8 @@ public interface ArcStorage extends StorageReader {
     /** Removes every record of an arc. */
     void removeRecords(Arc arc);
 
-    /** Adds a key to the key index. */
-    void putKey(String key);
+    /** Adds a key to the key index, or changes its expiry, which the engine only stores. */
+    void putKey(String key, long expires);
 
     /** Removes a key from the key index. */
     void removeKey(String key);

@@ -20,7 +20,7 @@ import java.util.Optional;
  *     only a prefix that starts with it
  * @param from the lowest key to return; empty starts at the first key with the prefix
  * @param limit the maximum number of records, 1 to {@value #MAX_LIMIT}
- * @param keysOnly whether each record has a value of zero bytes in place of its own
+ * @param keysOnly whether each record has only its key, with version 0 and a value of zero bytes
  * @param skipped the ids to leave out, as ranges that do not touch each other
  * @param withAlarms whether a scan of keys only also lists the records without a value whose
  *     {@linkplain Edit.Attach attachment} has an alarm. Only for members

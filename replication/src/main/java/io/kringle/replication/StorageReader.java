@@ -44,8 +44,20 @@ public interface StorageReader {
    * @param from the lowest key to visit
    * @param visitor returns false to stop; it may read from this storage, but not commit
    */
-  void keys(String prefix, String from, Predicate<String> visitor);
+  void index(String prefix, String from, IndexVisitor visitor);
+
+  /** Visits only the keys, as {@link #index} does. */
+  default void keys(String prefix, String from, Predicate<String> visitor) {
+    index(prefix, from, (key, expires) -> visitor.test(key));
+  }
 
   /** Returns the estimated number of records on an arc. */
   long count(Arc arc);
+
+  /** Receives the entries of the key index. */
+  interface IndexVisitor {
+
+    /** Returns whether to go on. */
+    boolean visit(String key, long expires);
+  }
 }

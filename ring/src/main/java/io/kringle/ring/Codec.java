@@ -37,4 +37,7 @@ public interface Codec {
   default Message decode(byte[] bytes, int offset) {
     return decode(Arrays.copyOfRange(bytes, offset, bytes.length));
   }
+
+  /** Returns a codec for the same types, which another thread may use. */
+  Codec copy();
 }

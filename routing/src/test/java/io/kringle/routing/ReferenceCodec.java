@@ -55,4 +55,9 @@ final class ReferenceCodec implements Codec {
     Message message = shared.get(ByteBuffer.wrap(bytes).getInt(2));
     return message instanceof Tally && !knowsTallies ? new UnknownMessage(TALLY) : message;
   }
+
+  @Override
+  public Codec copy() {
+    return new ReferenceCodec(shared, knowsTallies);
+  }
 }

@@ -90,6 +90,11 @@ final class RouterBench {
 
   private static final class LongCodec implements Codec {
     @Override
+    public Codec copy() {
+      return this;
+    }
+
+    @Override
     public byte[] encode(Message message) {
       return ByteBuffer.allocate(9).put((byte) 1).putLong(((Ask) message).value()).array();
     }

@@ -39,14 +39,25 @@ public final class KryoCodec implements Codec {
   }
 
   public KryoCodec(Schema schema, int maxBytes) {
+    this(schema, maxBytes, new WireTypes(schema, RecordShape::of));
     if (schema.isComplete()) {
       SchemaCheck.check(schema);
     }
-    this.types = new WireTypes(schema, RecordShape::of);
+  }
+
+  private KryoCodec(Schema schema, int maxBytes, WireTypes types) {
+    this.types = types;
     this.schema = schema;
     this.maxBytes = maxBytes;
     this.out = new WireOutput(types, maxBytes);
     this.in = new WireInput(types);
+  }
+
+  /** {@inheritDoc} Completes the schema, so that neither thread changes it any more. */
+  @Override
+  public Codec copy() {
+    types.complete();
+    return new KryoCodec(schema, maxBytes, new WireTypes(schema, RecordShape::of));
   }
 
   public boolean knows(Class<? extends Message> type) {

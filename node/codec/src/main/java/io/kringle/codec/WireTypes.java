@@ -67,6 +67,11 @@ final class WireTypes {
     return found;
   }
 
+  void complete() {
+    schema.complete();
+    copySchema();
+  }
+
   private boolean registerDeferred(String className) {
     boolean hasGrown = schema.registerDeferred(className);
     if (hasGrown) {

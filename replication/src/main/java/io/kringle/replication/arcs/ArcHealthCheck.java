@@ -161,7 +161,8 @@ public final class ArcHealthCheck {
   private void checkMember(Peer peer, MemberProgress progress) {
     long lag = group.replica.log.last() - progress.match();
     if (progress.isInstallingSnapshot() || now.learns(peer)) {
-      problems.add(peer.id().brief() + " is catching up");
+      String detail = progress.snapshotProgress().map(text -> " (" + text + ")").orElse("");
+      problems.add(peer.id().brief() + " is catching up" + detail);
     } else if (lag >= NOTABLE_LAG && !node.isGone(peer)) {
       problems.add(
           "%s is %d entries behind the leader's Raft log".formatted(peer.id().brief(), lag));

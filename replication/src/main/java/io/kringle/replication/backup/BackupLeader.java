@@ -1,18 +1,16 @@
 package io.kringle.replication.backup;
 
-import io.kringle.replication.Reads;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.DecodedRow;
 import io.kringle.replication.arcs.leader.LeaderDuty;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.RecordLeader;
 import io.kringle.replication.service.collections.CollectionHandlers;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** Lets backups read a key range that this node leads, and restores write to it. */
 public final class BackupLeader implements LeaderDuty {
@@ -33,9 +31,8 @@ public final class BackupLeader implements LeaderDuty {
 
   /** Lets a backup read the replica at a moment when it has every acknowledged write. */
   void snapshot(
-      Reads rows, Function<Replica, ClientMessage.Reply> read, Consumer<ClientMessage.Reply> done) {
-    ReadQueue.Read request = leader.unlessClosed(reply -> reply.accept(read.apply(leader.replica)));
-    leader.inAnyOrder(0, rows, () -> leader.readIndex(request, done), done);
+      BiConsumer<Replica, Consumer<ClientMessage.Reply>> read, Consumer<ClientMessage.Reply> done) {
+    leader.readIndex(leader.unlessClosed(reply -> read.accept(leader.replica, reply)), done);
   }
 
   /** Pauses decisions for a backup, and replies when those in the log are applied. */

@@ -54,22 +54,25 @@ public final class BackupServer {
 
   /** A former leader still serves the snapshots that it has taken. */
   private void readPage(BackupMessage.ReadPage request, Consumer<Reply> reply) {
-    Reads rows = snapshots.reads(request);
     if (request.after().isEmpty()) {
       server
           .leading(request.at(), BackupLeader.class, reply)
           .ifPresent(
-              here -> here.snapshot(rows, replica -> snapshots.start(replica, request), reply));
-    } else if (!server.node.waiting.inAnyOrder(0, rows, () -> reply.accept(nextPage(request)))) {
-      reply.accept(new ClientMessage.Busy());
+              here ->
+                  here.snapshot((replica, done) -> snapshots.start(replica, request, done), reply));
+    } else if (!snapshots.resume(request.backup(), request.after().get(), reply)) {
+      reply.accept(
+          server.leads(request.at()) ? new SnapshotLost() : server.elsewhere(request.at()));
     }
   }
 
   private void takeSnapshot(BackupLeader here, TakeSnapshot request, Consumer<Reply> reply) {
     here.snapshot(
-        none -> {},
-        replica ->
-            here.pause.end(request.token()) ? snapshots.take(replica, request) : new SnapshotLost(),
+        (replica, done) ->
+            done.accept(
+                here.pause.end(request.token())
+                    ? snapshots.take(replica, request)
+                    : new SnapshotLost()),
         reply);
   }
 
@@ -78,13 +81,6 @@ public final class BackupServer {
     if (!server.node.waiting.inAnyOrder(0, row, () -> reply.accept(snapshots.decision(request)))) {
       reply.accept(new ClientMessage.Busy());
     }
-  }
-
-  private Reply nextPage(BackupMessage.ReadPage request) {
-    return snapshots
-        .resume(request.backup(), request.after().orElseThrow())
-        .orElseGet(
-            () -> server.leads(request.at()) ? new SnapshotLost() : server.elsewhere(request.at()));
   }
 
   /** Returns the number of storage snapshots that backups hold on this node. */

@@ -4,7 +4,6 @@ import io.kringle.common.Failure;
 import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Epochs;
-import io.kringle.replication.Reads;
 import io.kringle.replication.arcs.RaftGroups;
 import io.kringle.replication.backup.BackupMessage.Bookmark;
 import io.kringle.replication.backup.BackupMessage.ReadPage;
@@ -20,6 +19,7 @@ import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.RecordRows;
 import io.kringle.ring.Arc;
+import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Keeps the storage snapshots from which running backups read this node's key ranges. A snapshot
@@ -68,6 +69,9 @@ public final class BackupSnapshots {
     final BackupMessage.Content header;
     Timer timeout = Timer.NONE;
 
+    /** Answers the request whose page is being read, if any, and ends that reading. */
+    Consumer<ClientMessage.Reply> respond = none -> {};
+
     Snapshot(Replica replica, long backup, boolean isOfCut, Arc range, boolean includesDisposable) {
       this.backup = backup;
       this.isOfCut = isOfCut;
@@ -84,13 +88,15 @@ public final class BackupSnapshots {
     void close() {
       open.remove(number);
       timeout.cancel();
+      respond.accept(new BackupMessage.SnapshotLost());
       view.close();
     }
 
     /** Jumps over the rest of a disposable collection, unless the backup includes it. */
-    List<ArcStorage.StoredRecord> scan(Optional<ArcStorage.RecordKey> after, int maxBytes) {
+    List<ArcStorage.StoredRecord> scan(
+        Codec codec, Optional<ArcStorage.RecordKey> after, int maxBytes) {
       return RecordRows.scan(
-          node.codec,
+          codec,
           view::scan,
           range,
           includesDisposable ? after : after.map(StorageKeys::skippingDisposable),
@@ -118,43 +124,31 @@ public final class BackupSnapshots {
         List.of());
   }
 
-  /** Returns the reads of a page. A snapshot shares most of its blocks with the current records. */
-  Reads reads(ReadPage request) {
-    Optional<ArcStorage.RecordKey> after =
-        request
-            .after()
-            .flatMap(BackupSnapshots::key)
-            .map(key -> request.includesDisposable() ? key : StorageKeys.skippingDisposable(key));
-    Optional<Arc> range =
-        request.after().isPresent()
-            ? Optional.ofNullable(open.get(request.after().get().snapshot()))
-                .map(snapshot -> snapshot.range)
-            : groups.at(request.at()).map(group -> request.section(group.replica.range()));
-    return reader -> range.ifPresent(arc -> Reads.chunk(arc, after, PAGE_BYTES).from(reader));
-  }
-
   private static Optional<ArcStorage.RecordKey> key(Bookmark bookmark) {
     return Optional.of(bookmark.key()).filter(key -> !key.isEmpty()).map(StorageKeys::of);
   }
 
-  /** Takes a snapshot of a replica whose leadership is confirmed, and returns the first page. */
-  ClientMessage.Reply start(Replica replica, ReadPage request) {
+  /**
+   * Takes a snapshot of a replica whose leadership is confirmed, and replies with the first page.
+   */
+  void start(Replica replica, ReadPage request, Consumer<ClientMessage.Reply> done) {
     Arc arc = replica.range();
     if (!arc.contains(request.at())) {
-      return ClientMessage.NotLeader.UNKNOWN;
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return;
     }
     of(request.backup()).forEach(Snapshot::close);
     if (replica.marks().hasTransactions()) {
-      return new CutMessage.CutRequired();
+      done.accept(new CutMessage.CutRequired());
+    } else if (isFull(request.backup())) {
+      done.accept(OVERLOADED);
+    } else {
+      Snapshot snapshot =
+          new Snapshot(
+              replica, request.backup(), false, request.section(arc), request.includesDisposable());
+      open.put(snapshot.number, snapshot);
+      page(snapshot, Optional.empty(), done);
     }
-    if (isFull(request.backup())) {
-      return OVERLOADED;
-    }
-    Snapshot snapshot =
-        new Snapshot(
-            replica, request.backup(), false, request.section(arc), request.includesDisposable());
-    open.put(snapshot.number, snapshot);
-    return page(snapshot, Optional.empty());
   }
 
   /** Takes the snapshot of one section of a cut, from a replica whose leadership is confirmed. */
@@ -213,38 +207,67 @@ public final class BackupSnapshots {
     return new CutMessage.Decision(false);
   }
 
-  /** Returns a further page; empty if this node does not have the snapshot. */
-  Optional<ClientMessage.Reply> resume(long backup, Bookmark after) {
-    return Optional.ofNullable(open.get(after.snapshot()))
-        .filter(snapshot -> snapshot.backup == backup)
-        .map(snapshot -> page(snapshot, key(after)));
+  /** Replies with a further page. Returns false if this node does not have the snapshot. */
+  boolean resume(long backup, Bookmark after, Consumer<ClientMessage.Reply> done) {
+    Optional<Snapshot> found =
+        Optional.ofNullable(open.get(after.snapshot()))
+            .filter(snapshot -> snapshot.backup == backup);
+    found.ifPresent(snapshot -> page(snapshot, key(after), done));
+    return found.isPresent();
   }
 
-  private ClientMessage.Reply page(Snapshot snapshot, Optional<ArcStorage.RecordKey> after) {
+  /** A backup reads one page of a snapshot at a time, so an earlier request was given up. */
+  private void page(
+      Snapshot snapshot, Optional<ArcStorage.RecordKey> after, Consumer<ClientMessage.Reply> done) {
+    snapshot.respond.accept(new ClientMessage.Busy());
+    snapshot.closeAfter(IDLE_TIMEOUT);
+    Timer job =
+        node.background.submit(
+            snapshot.view, codec -> read(codec, snapshot, after), page -> send(snapshot, page));
+    snapshot.respond =
+        reply -> {
+          snapshot.respond = none -> {};
+          job.cancel();
+          done.accept(reply);
+        };
+  }
+
+  private void send(Snapshot snapshot, Page page) {
+    if (page.damaged().isPresent()) {
+      Id id = page.damaged().get();
+      snapshot.close();
+      groups.at(id).ifPresent(group -> group.replica.damaged(id));
+    } else {
+      snapshot.closeAfter(page.next().isPresent() || snapshot.isOfCut ? IDLE_TIMEOUT : LINGER);
+      snapshot.respond.accept(
+          new BackupMessage.PageReply(
+              snapshot.range, snapshot.header.with(page.rows()), page.next()));
+    }
+  }
+
+  private record Page(List<Row> rows, Optional<Bookmark> next, Optional<Id> damaged) {}
+
+  /** Runs on another thread. */
+  private static Page read(Codec codec, Snapshot snapshot, Optional<ArcStorage.RecordKey> after) {
     List<Row> rows = new ArrayList<>();
     Optional<ArcStorage.RecordKey> last = after;
-    for (ArcStorage.StoredRecord each : snapshot.scan(after, PAGE_BYTES)) {
+    for (ArcStorage.StoredRecord each : snapshot.scan(codec, after, PAGE_BYTES)) {
       Optional<ArcStorage.RecordKey> previous = last;
       last = Optional.of(new ArcStorage.RecordKey(each.id(), each.key()));
       if (!snapshot.includesDisposable && StorageKeys.isDisposable(each.id(), each.key())) {
         continue;
       }
-      Optional<Stored> value = RecordChecksum.open(node.codec, each.record());
+      Optional<Stored> value = RecordChecksum.open(codec, each.record());
       if (value.isEmpty()) {
-        snapshot.close();
-        node.world.after(
-            Duration.ZERO,
-            () -> groups.at(each.id()).ifPresent(group -> group.replica.damaged(each.id())));
-        return new BackupMessage.SnapshotLost();
+        return new Page(List.of(), Optional.empty(), Optional.of(each.id()));
       }
       BackupRows.of(previous, each, value.get())
           .forEach(row -> rows.add(withIntent(row, value.get())));
     }
     Optional<Bookmark> next =
-        last.filter(key -> !snapshot.scan(Optional.of(key), 1).isEmpty())
+        last.filter(key -> !snapshot.scan(codec, Optional.of(key), 1).isEmpty())
             .map(key -> new Bookmark(snapshot.number, key.key()));
-    snapshot.closeAfter(next.isPresent() || snapshot.isOfCut ? IDLE_TIMEOUT : LINGER);
-    return new BackupMessage.PageReply(snapshot.range, snapshot.header.with(rows), next);
+    return new Page(rows, next, Optional.empty());
   }
 
   /** The node that reads the page replaces the intent by its outcome. */

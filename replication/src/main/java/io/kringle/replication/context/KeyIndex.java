@@ -2,6 +2,8 @@ package io.kringle.replication.context;
 
 import io.kringle.Names;
 import io.kringle.common.Bytes;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.messages.SnapshotMessage;
@@ -11,7 +13,6 @@ import io.kringle.replication.messages.stored.Stored;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,6 @@ public final class KeyIndex {
   private static final String STALE = Names.RESERVED + "stale";
 
   private static final int CHUNK_KEYS = 500;
-  private static final Duration BETWEEN_CHUNKS = Duration.ofMillis(2);
 
   /** Beyond this number of dropped arcs, every key is checked. */
   private static final int MAX_DROPPED = 16;
@@ -43,6 +43,7 @@ public final class KeyIndex {
   private String pruneFrom = "";
   private boolean isRunning;
   private boolean hasFailed;
+  private Timer job = Timer.NONE;
   private final Prefetch prefetch;
 
   KeyIndex(ReplicationContext node) {
@@ -69,9 +70,7 @@ public final class KeyIndex {
   public void putRecords(ArcStorage.Batch batch, List<SnapshotMessage.Item> items) {
     for (SnapshotMessage.Item item : items) {
       batch.putRecord(item.id(), item.key(), item.record());
-      if (isIndexed(node.codec, item.key(), item.record())) {
-        batch.putKey(item.key());
-      } else {
+      if (!add(batch, node.codec, item.key(), item.record())) {
         removeKey(batch, item.key());
       }
     }
@@ -92,25 +91,40 @@ public final class KeyIndex {
   /** Removes the records of an arc. Their keys are spread over the index, so they go later. */
   public void removeRecords(ArcStorage.Batch batch, Arc arc) {
     if (mayHaveRecords(arc)) {
-      batch.putKey(STALE);
+      batch.putKey(STALE, 0);
       boolean isFull = dropped.size() == MAX_DROPPED;
       if (isFull) {
         dropped.clear();
       }
       dropped.add(isFull ? Arc.CIRCLE : arc);
       pruneFrom = "";
+      job.cancel();
+      prefetch.cancel();
+      isRunning = false;
     }
     batch.removeRecords(arc);
     node.unreadable.clear(arc, batch);
   }
 
   /**
-   * Whether the index has the key of a record. A corrupt record counts, so that a scan finds the
-   * damage instead of omitting the key.
+   * Adds the key of a record if it belongs in the index, and returns whether it does. A corrupt
+   * record counts, so that a scan finds the damage instead of omitting the key.
    */
-  public static boolean isIndexed(Codec codec, String key, Bytes record) {
-    return !StorageKeys.isReserved(key)
-        && RecordChecksum.open(codec, record).map(Stored::isInKeyIndex).orElse(true);
+  public static boolean add(ArcStorage.Batch batch, Codec codec, String key, Bytes record) {
+    if (StorageKeys.isReserved(key)) {
+      return false;
+    }
+    Optional<Stored> stored = RecordChecksum.open(codec, record);
+    boolean belongs = stored.map(Stored::isInKeyIndex).orElse(true);
+    if (belongs) {
+      batch.putKey(key, stored.map(Stored::indexedUntil).orElse(Stored.UNCERTAIN));
+    }
+    return belongs;
+  }
+
+  /** Whether each key that the index has on an arc also has its record. */
+  public boolean isExact(Arc arc) {
+    return dropped.stream().noneMatch(arc::overlaps);
   }
 
   /** Starts the background work, if there is any. Called twice a second. */
@@ -122,38 +136,59 @@ public final class KeyIndex {
 
   private void step() {
     isRunning = !hasFailed && !dropped.isEmpty() && node.acceptsBulkWrites();
-    if (isRunning && prefetch.isReady(reader -> nextKeys(reader, key -> {}), this::step)) {
-      ArcStorage.Batch batch = node.storage.batch();
-      prune(batch);
-      node.storage.commitReplayable(batch, result -> hasFailed |= !result.isOk());
-      node.world.after(BETWEEN_CHUNKS, this::step);
+    if (isRunning) {
+      String from = pruneFrom;
+      List<Arc> arcs = List.copyOf(dropped);
+      job = node.background.submit((reader, codec) -> Chunk.read(reader, from, arcs), this::prune);
     }
   }
 
-  /** Returns the next keys, and passes those without a record to {@code stale}. */
-  private List<String> nextKeys(StorageReader reader, Consumer<String> stale) {
-    List<String> keys = new ArrayList<>();
-    reader.keys(
-        "",
-        pruneFrom,
-        key -> !StorageKeys.isReserved(key) && keys.add(key) && keys.size() < CHUNK_KEYS);
-    for (String key : keys) {
-      Id id = Id.ofKey(key);
-      if (dropped.stream().anyMatch(arc -> arc.contains(id)) && reader.record(id, key).isEmpty()) {
-        stale.accept(key);
+  /** The keys without a record among some keys of the index, and where the others begin. */
+  private record Chunk(List<String> stale, Optional<String> next) {
+
+    static Chunk read(StorageReader reader, String from, List<Arc> arcs) {
+      List<String> keys = new ArrayList<>();
+      reader.keys(
+          "",
+          from,
+          key -> !StorageKeys.isReserved(key) && keys.add(key) && keys.size() < CHUNK_KEYS);
+      List<String> stale = new ArrayList<>();
+      for (String key : keys) {
+        Id id = Id.ofKey(key);
+        if (arcs.stream().anyMatch(arc -> arc.contains(id)) && reader.record(id, key).isEmpty()) {
+          stale.add(key);
+        }
       }
+      return new Chunk(
+          stale,
+          keys.size() < CHUNK_KEYS
+              ? Optional.empty()
+              : Optional.of(keys.get(keys.size() - 1) + '\0'));
     }
-    return keys;
+
+    /** A snapshot or a write may have brought a record since the chunk was read. */
+    void forEachStillStale(StorageReader reader, Consumer<String> action) {
+      stale.stream().filter(key -> reader.record(Id.ofKey(key), key).isEmpty()).forEach(action);
+    }
   }
 
-  /** Removes those of the next keys that have no record. */
-  private void prune(ArcStorage.Batch batch) {
-    List<String> keys = nextKeys(node.storage, batch::removeKey);
-    if (keys.size() < CHUNK_KEYS) {
+  private void prune(Chunk chunk) {
+    if (!prefetch.isReady(
+        reader -> chunk.forEachStillStale(reader, key -> {}), () -> prune(chunk))) {
+      return;
+    }
+    ArcStorage.Batch batch = node.storage.batch();
+    chunk.forEachStillStale(node.storage, batch::removeKey);
+    Consumer<Result<Void>> written = result -> hasFailed |= !result.isOk();
+    if (chunk.next().isPresent()) {
+      pruneFrom = chunk.next().get();
+      node.storage.commitReplayable(batch, written);
+    } else {
+      // Listings trust an index without the marker, so it must be the last to go in a crash too.
       batch.removeKey(STALE);
       dropped.clear();
-    } else {
-      pruneFrom = keys.get(keys.size() - 1) + '\0';
+      node.storage.commit(batch, written);
     }
+    step();
   }
 }

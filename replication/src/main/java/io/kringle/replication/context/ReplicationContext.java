@@ -41,6 +41,7 @@ public final class ReplicationContext extends RequestContext {
   public final PressureMonitor pressure;
   public final LeaderMemory leaderMemory;
 
+  public final BackgroundReads background;
   public final KeyIndex keyIndex;
 
   public final Replicas replicas;
@@ -149,6 +150,7 @@ public final class ReplicationContext extends RequestContext {
     this.journal = new Journal(world, storage);
     this.pressure = new PressureMonitor(world, storage);
 
+    this.background = new BackgroundReads(world, storage, codec);
     this.keyIndex = new KeyIndex(this);
     this.waiting = new WaitingRequests(storage, callers);
     this.leaderMemory = new LeaderMemory(world);

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.FairShare;
-import io.kringle.replication.ArcStorage;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Reads;
@@ -196,8 +195,8 @@ public final class LedgerLeader implements LeaderDuty {
   }
 
   @Override
-  public void dryRunSweep(StorageReader source, List<ArcStorage.StoredRecord> rows) {
-    for (ArcStorage.StoredRecord row : rows) {
+  public void dryRunSweep(StorageReader source, List<DecodedRow> rows) {
+    for (DecodedRow row : rows) {
       if (StorageKeys.isReserved(row.key()) && row.key().equals(StorageKeys.ofLedger(row.id()))) {
         dryRun(source, row.id(), 0, 0, 0);
       } else if (StorageKeys.followsItems(row.id(), row.key())) {

@@ -9,7 +9,6 @@ import io.kringle.ring.Id;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** The storage of a node that keeps no data (a client): it is empty, and a write is a bug. */
 public final class NoStorage implements ArcStorage {
@@ -54,7 +53,7 @@ public final class NoStorage implements ArcStorage {
   }
 
   @Override
-  public void keys(String prefix, String from, Predicate<String> visitor) {}
+  public void index(String prefix, String from, IndexVisitor visitor) {}
 
   @Override
   public long count(Arc arc) {

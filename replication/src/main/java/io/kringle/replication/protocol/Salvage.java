@@ -131,9 +131,7 @@ public final class Salvage {
 
   private void put(StoredRecord row, Batch batch) {
     batch.putRecord(row.id(), row.key(), row.record());
-    if (KeyIndex.isIndexed(codec, row.key(), row.record())) {
-      batch.putKey(row.key());
-    }
+    KeyIndex.add(batch, codec, row.key(), row.record());
     if (++copied % RECORDS_PER_REPORT == 0) {
       LOG.info("Copied {} records so far", copied);
     }

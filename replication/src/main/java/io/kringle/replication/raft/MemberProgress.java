@@ -155,6 +155,11 @@ public final class MemberProgress {
     return snapshot.isPresent();
   }
 
+  /** Tells an operator how far its snapshot is. */
+  public Optional<String> snapshotProgress() {
+    return snapshot.flatMap(SnapshotTransfer::describeProgress);
+  }
+
   public void sending(long now) {
     sentAt = now;
   }

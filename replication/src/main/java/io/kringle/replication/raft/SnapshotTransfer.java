@@ -1,6 +1,7 @@
 package io.kringle.replication.raft;
 
 import io.kringle.replication.messages.SnapshotMessage;
+import java.util.Optional;
 
 /** The Raft leader's handle on a snapshot that it is sending to one follower. */
 public interface SnapshotTransfer {
@@ -29,4 +30,7 @@ public interface SnapshotTransfer {
 
   /** Handles the receiver's status; returns whether the transfer is complete. */
   boolean onStatus(SnapshotMessage.SnapshotStatus reply);
+
+  /** Tells an operator how far the transfer is; empty until that is known. */
+  Optional<String> describeProgress();
 }

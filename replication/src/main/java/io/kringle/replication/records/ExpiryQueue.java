@@ -34,7 +34,16 @@ final class ExpiryQueue {
 
   /** Whether a record is waiting to expire. */
   boolean hasDeadline() {
-    return !due.isEmpty();
+    return !due.isEmpty() || due.firstDropped() != Long.MAX_VALUE;
+  }
+
+  /** Whether records have expired for which the queue had no room. */
+  boolean needsSweep() {
+    return !due.isHalfFull() && due.firstDropped() < replica.clock.now();
+  }
+
+  void sweepBegins() {
+    due.forgetDropped();
   }
 
   private void run() {

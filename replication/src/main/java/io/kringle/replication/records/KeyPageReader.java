@@ -11,23 +11,28 @@ import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.RecordMessage.KeyPage;
 import io.kringle.ring.Arc;
+import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 
 /** Reads one key range's share of a page of a scan in key order, at the range's leader. */
 final class KeyPageReader {
   /** Other arcs' keys fill a page too, so a walk passes only a page of keys and this margin. */
   private static final int SPARE_KEYS = 32;
 
+  /** A chunk of a large count, which takes some tens of milliseconds. */
+  private static final int BACKGROUND_KEYS = 25_000;
+
   private final Replica replica;
   private final RecordMessage.ScanRequest request;
   private final List<String> expired;
   private final Arc ids;
   private final int limit;
+  private final long now;
+  private final KeyWalk walk;
   private final List<KeyScan.Listed> found = new ArrayList<>();
   private final List<String> locked = new ArrayList<>();
   private int count;
@@ -40,6 +45,17 @@ final class KeyPageReader {
     Arc here = restOf(replica.range(), request.id());
     this.ids = here.canSplit(request.to()) ? new Arc(here.from(), request.to()) : here;
     this.limit = Math.min(request.limit(), KeyScan.MAX_LIMIT);
+    this.now = replica.clock.now();
+    boolean withValues = !request.keysOnly() && !request.countOnly();
+    this.walk =
+        new KeyWalk(replica, ids, request.countOnly() ? limit : share(), withValues, this::list);
+    walk.limitKeys(request.countOnly() ? KeyWalk.MAX_KEYS : limit + SPARE_KEYS);
+    if (!withValues && replica.node.keyIndex.isExact(ids)) {
+      walk.trustIndex(now, !request.countOnly(), this::addKey);
+    }
+    if (request.withAlarms()) {
+      walk.withAlarms();
+    }
   }
 
   /** Returns the rest of the arc from {@code id} on, without wrapping around. */
@@ -48,27 +64,23 @@ final class KeyPageReader {
     return new Arc(id, wraps ? Id.ZERO : arc.to());
   }
 
-  /** Returns the page; empty if a record is corrupt. */
-  Optional<KeyPage> page() {
-    KeyWalk walk = walk(this::list);
-    Optional<String> next = walk.run(request.prefix(), request.from());
-    return walk.isDamaged()
-        ? Optional.empty()
-        : Optional.of(new KeyPage(found, count, ids.to(), next));
+  /** Reads the page, once. The reader may be that of a dry run. */
+  KeyPage read(StorageReader reader) {
+    Optional<String> next = walk.dryRun(reader, request.prefix(), request.from());
+    return new KeyPage(found, count, ids.to(), next);
   }
 
-  /** Reads what {@link #page} will read. */
-  void dryRun(StorageReader reader) {
-    long now = replica.clock.now();
-    walk((key, state) -> !state.isExpired(now)).dryRun(reader, request.prefix(), request.from());
+  /** Counts many more keys than {@link #read} would, on the thread that owns the codec. */
+  KeyPage countInBackground(StorageReader reader, Codec codec) {
+    walk.decodeWith(codec);
+    walk.limitKeys(BACKGROUND_KEYS);
+    return read(reader);
   }
 
-  private KeyWalk walk(BiPredicate<String, StoredState> each) {
-    boolean withValues = !request.keysOnly() && !request.countOnly();
-    KeyWalk walk =
-        new KeyWalk(replica, ids, request.countOnly() ? limit : share(), withValues, each);
-    walk.limitKeys(request.countOnly() ? Integer.MAX_VALUE : limit + SPARE_KEYS);
-    return request.withAlarms() ? walk.withAlarms() : walk;
+  /** Returns whether the page has met a corrupt record, which this reports. */
+  boolean reportDamage() {
+    walk.reportDamage();
+    return walk.isDamaged();
   }
 
   /**
@@ -82,12 +94,12 @@ final class KeyPageReader {
   }
 
   private boolean list(String key, StoredState state) {
-    long now = replica.clock.now();
-    if (state.isExpired(now)) {
+    // A count takes so long that it might find newly expired keys in every repetition.
+    if (state.isExpired(now) && !request.countOnly()) {
       expired.add(key);
       return false;
     }
-    if (state.intent().isPresent()) {
+    if (state.intent().isPresent() || state.isExpired(now)) {
       locked.add(key);
     } else {
       add(key, state.versioned(now));
@@ -96,21 +108,32 @@ final class KeyPageReader {
   }
 
   private void add(String key, Versioned record) {
+    if (request.keysOnly() || request.countOnly()) {
+      addKey(key);
+      return;
+    }
+    count++;
+    found.add(
+        new KeyScan.Listed(
+            key,
+            record.version(),
+            record.value().orElseThrow(),
+            record.contentType(),
+            record.timeToLive(),
+            record.fence()));
+  }
+
+  private void addKey(String key) {
     count++;
     if (!request.countOnly()) {
-      Bytes value = request.keysOnly() ? Bytes.EMPTY : record.value().orElseThrow();
-      found.add(
-          new KeyScan.Listed(
-              key,
-              record.version(),
-              value,
-              record.contentType(),
-              record.timeToLive(),
-              record.fence()));
+      found.add(new KeyScan.Listed(key, 0, Bytes.EMPTY, Optional.empty(), Optional.empty(), 0));
     }
   }
 
-  /** Returns the keys that the page omits because they have an intent. */
+  /**
+   * Returns the keys that the page omits until they are read one by one, such as those with an
+   * intent.
+   */
   List<String> locked() {
     return locked;
   }

@@ -4,16 +4,20 @@ import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.StorageReader;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Arc;
+import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Visits the records of one Raft group in key order, by the node's key index, as far as one reply
@@ -21,7 +25,7 @@ import java.util.function.Predicate;
  */
 public final class KeyWalk {
   /** Limits the work of one step. It is enough keys of any arcs to fill a page twice. */
-  private static final int MAX_KEYS = 2 * KeyScan.MAX_LIMIT;
+  static final int MAX_KEYS = 2 * KeyScan.MAX_LIMIT;
 
   private static final int MAX_READ_BYTES = 2 << 20;
 
@@ -41,6 +45,13 @@ public final class KeyWalk {
   private final BiPredicate<String, StoredState> each;
   private Predicate<StoredState> isVisited = StoredState::isIndexed;
   private int maxKeys = MAX_KEYS;
+  private Codec codec;
+
+  /** Takes the keys for which the index vouches at {@code now}; null to read every record. */
+  private @Nullable Consumer<String> certain;
+
+  private boolean listsKeys;
+  private long now;
   private int keys;
   private int records;
   private int readBytes;
@@ -58,6 +69,7 @@ public final class KeyWalk {
       boolean withValues,
       BiPredicate<String, StoredState> each) {
     this.replica = replica;
+    this.codec = replica.node.codec;
     this.ids = ids;
     this.limit = limit;
     this.withValues = withValues;
@@ -72,7 +84,24 @@ public final class KeyWalk {
 
   /** Ends the walk after at most this many keys of any arcs. */
   void limitKeys(int count) {
-    maxKeys = Math.min(count, MAX_KEYS);
+    maxKeys = count;
+  }
+
+  /**
+   * Reads no record that, by the index, has a value at the arc's {@code time}, and passes its key
+   * to an action instead.
+   *
+   * @param areListed whether these keys count towards the limits of the reply
+   */
+  void trustIndex(long time, boolean areListed, Consumer<String> action) {
+    now = time;
+    listsKeys = areListed;
+    certain = action;
+  }
+
+  /** Makes {@link #dryRun} safe on the thread that owns a codec. */
+  void decodeWith(Codec own) {
+    codec = own;
   }
 
   /**
@@ -81,8 +110,12 @@ public final class KeyWalk {
    */
   public Optional<String> run(String prefix, String from) {
     Optional<String> stop = dryRun(replica.node.storage, prefix, from);
-    damaged.ifPresent(replica::damaged);
+    reportDamage();
     return stop;
+  }
+
+  void reportDamage() {
+    damaged.ifPresent(replica::damaged);
   }
 
   /** Walks as {@link #run} does, but reports no damage. */
@@ -97,14 +130,15 @@ public final class KeyWalk {
   private Optional<String> walk(
       StorageReader reader, String prefix, String from, Predicate<String> stopsAt) {
     next = Optional.empty();
-    reader.keys(
+    reader.index(
         prefix,
         from,
-        key -> {
+        (key, until) -> {
           if (StorageKeys.isReserved(key)) {
             return false;
           }
-          next = stopsAt.test(key) || !visit(reader, key) ? Optional.of(key) : Optional.empty();
+          next =
+              stopsAt.test(key) || !visit(reader, key, until) ? Optional.of(key) : Optional.empty();
           return next.isEmpty();
         });
     return next;
@@ -116,7 +150,7 @@ public final class KeyWalk {
   }
 
   /** Returns false if the key must wait for the next request. */
-  private boolean visit(StorageReader reader, String key) {
+  private boolean visit(StorageReader reader, String key, long until) {
     if (keys++ >= maxKeys || readBytes >= MAX_READ_BYTES) {
       return false;
     }
@@ -127,7 +161,15 @@ public final class KeyWalk {
     if (records == limit) {
       return false;
     }
-    Optional<StoredState> state = RecordRows.read(replica, reader, id, key);
+    if (certain != null && (until == 0 || now < until)) {
+      if (listsKeys && !reserve(replyBytes(key, Optional.empty(), 0))) {
+        return false;
+      }
+      records += listsKeys ? 1 : 0;
+      certain.accept(key);
+      return true;
+    }
+    Optional<StoredState> state = RecordRows.read(codec, ArcMarks.NONE, reader, id, key);
     if (state.isEmpty()) {
       damaged = Optional.of(id);
       // In a dry run, its value may only have missed the cache.
@@ -148,11 +190,15 @@ public final class KeyWalk {
             state.value().map(Bytes::size).orElse(0),
             state.intent().map(Intent::valueBytes).orElse(0));
     readBytes += bytes;
-    replyBytes += replyBytes(key, state.contentType(), withValues ? bytes : 0);
-    if (records > 0 && replyBytes > MAX_REPLY_BYTES) {
+    if (!reserve(replyBytes(key, state.contentType(), withValues ? bytes : 0))) {
       return false;
     }
     records += each.test(key, state) ? 1 : 0;
     return true;
+  }
+
+  private boolean reserve(int bytes) {
+    replyBytes += bytes;
+    return records == 0 || replyBytes <= MAX_REPLY_BYTES;
   }
 }

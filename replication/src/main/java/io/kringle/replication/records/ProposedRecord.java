@@ -198,7 +198,7 @@ public record ProposedRecord(
 
   private int flags(StoredState after) {
     int flags = after.changed() == leader.overlay.lastIndex() ? RowChange.NEW_VERSION : 0;
-    if (row.isInKeyIndex() != after.isInKeyIndex()) {
+    if (row.isInKeyIndex() != after.isInKeyIndex() || row.indexedUntil() != after.indexedUntil()) {
       flags |= after.isInKeyIndex() ? RowChange.INDEXED : RowChange.UNINDEXED;
     }
     if (after.intent().isPresent()) {

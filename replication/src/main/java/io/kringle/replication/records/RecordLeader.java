@@ -109,7 +109,13 @@ public final class RecordLeader implements LeaderDuty {
   }
 
   void scan(RecordMessage.ScanRequest scan, Consumer<ClientMessage.Reply> done) {
-    leader.readMany(0, reader.reads(scan), reply -> reader.scan(scan, reply), done);
+    // Most counts end with their first page, for which a snapshot would cost more than it saves.
+    if (scan.countOnly() && !scan.from().isEmpty()) {
+      leader.confirmArrival(
+          leader.unlessClosed(reply -> reader.countInBackground(scan, reply)), done);
+    } else {
+      leader.readMany(0, reader.reads(scan), reply -> reader.scan(scan, reply), done);
+    }
   }
 
   @Override
@@ -146,11 +152,12 @@ public final class RecordLeader implements LeaderDuty {
 
   @Override
   public boolean needsSweep() {
-    return alarms.needsSweep() || receipts.needsSweep();
+    return expiry.needsSweep() || alarms.needsSweep() || receipts.needsSweep();
   }
 
   @Override
   public void sweepBegins() {
+    expiry.sweepBegins();
     alarms.sweepBegins();
     receipts.sweepBegins();
   }

@@ -14,6 +14,7 @@ import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.RecordMessage.AttachedReply;
 import io.kringle.replication.records.RecordMessage.KeyPage;
 import io.kringle.replication.records.RecordMessage.ReadAllReply.At;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,9 @@ import java.util.function.Consumer;
 public final class RecordReader {
   /** Beyond this size of the pages that wait for intents, a scan must retry. */
   private static final long MAX_WAITING_PAGE_BYTES = 8 << 20;
+
+  /** Beyond this, a count goes on in small pages, so that many counts cannot starve a snapshot. */
+  private static final int MAX_BACKGROUND_BACKLOG = 4;
 
   private final Replica replica;
   private final ArcLeader leader;
@@ -126,7 +130,7 @@ public final class RecordReader {
   Reads reads(RecordMessage.ScanRequest scan) {
     return from -> {
       if (replica.range().contains(scan.id())) {
-        new KeyPageReader(replica, scan, new ArrayList<>()).dryRun(from);
+        new KeyPageReader(replica, scan, new ArrayList<>()).read(from);
       }
     };
   }
@@ -179,22 +183,53 @@ public final class RecordReader {
       return;
     }
     KeyPageReader reader = new KeyPageReader(replica, scan, expired);
-    Optional<KeyPage> page = reader.page();
-    if (page.isEmpty()) {
+    KeyPage page = reader.read(replica.node.storage);
+    if (reader.reportDamage()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
     } else if (!expired.isEmpty()) {
       expireFirst(expired, reply -> scan(scan, reply), done);
-    } else if (reader.locked().isEmpty()) {
-      done.accept(page.get());
     } else {
-      fillIn(reader, page.get(), done);
+      fillIn(reader, page, done);
     }
+  }
+
+  /**
+   * Counts a large chunk of keys in the background. Its snapshot follows the confirmation, and is
+   * of this arc's records if the term and the range still last afterwards.
+   */
+  void countInBackground(RecordMessage.ScanRequest scan, Consumer<Reply> done) {
+    Arc range = replica.range();
+    if (!range.contains(scan.id())) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return;
+    }
+    if (replica.node.background.backlog() >= MAX_BACKGROUND_BACKLOG) {
+      leader.readApplied(reads(scan), reply -> scan(scan, reply), done);
+      return;
+    }
+    KeyPageReader reader = new KeyPageReader(replica, scan, List.of());
+    replica.node.background.submit(
+        reader::countInBackground,
+        page -> {
+          if (leader.overlay.covers(scan.id())
+              && !leader.isClosed()
+              && range.equals(replica.range())
+              && !reader.reportDamage()) {
+            fillIn(reader, page, done);
+          } else {
+            done.accept(ClientMessage.NotLeader.UNKNOWN);
+          }
+        });
   }
 
   /**
    * Waits for each locked key by itself, because among many busy keys some intent is always there.
    */
   private void fillIn(KeyPageReader reader, KeyPage page, Consumer<Reply> done) {
+    if (reader.locked().isEmpty()) {
+      done.accept(page);
+      return;
+    }
     long bytes = page.records().stream().mapToLong(KeyScan.Listed::bytes).sum();
     if (waitingPageBytes >= MAX_WAITING_PAGE_BYTES) {
       done.accept(new ClientMessage.Locked());

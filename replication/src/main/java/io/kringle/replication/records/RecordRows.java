@@ -7,6 +7,7 @@ import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.replication.Reads;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.Write;
+import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.RecordChecksum;
@@ -72,10 +73,15 @@ public final class RecordRows {
   /** Returns the applied state of a key as a reader sees it, which may be that of a dry run. */
   public static Optional<StoredState> read(
       Replica replica, StorageReader reader, Id id, String key) {
-    Codec codec = replica.node.codec;
+    return read(replica.node.codec, replica.marks(), reader, id, key);
+  }
+
+  /** Does the same on any thread. */
+  static Optional<StoredState> read(
+      Codec codec, ArcMarks marks, StorageReader reader, Id id, String key) {
     Optional<Bytes> row = reader.record(id, key);
     if (row.isEmpty()) {
-      return Optional.of(StoredState.absent(replica.marks()));
+      return Optional.of(StoredState.absent(marks));
     }
     Stored stored = RecordChecksum.open(codec, row.get()).orElse(null);
     if (stored instanceof LargeRecord large) {

@@ -8,6 +8,7 @@ import io.kringle.replication.Integrity;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Reads;
 import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.messages.stored.StorageKeys;
@@ -23,9 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -169,7 +169,9 @@ public final class Disk {
 
   /** The key index, without its marker. */
   public List<String> keys() {
-    return opened.orElseThrow().keys.stream().filter(key -> !StorageKeys.isReserved(key)).toList();
+    return opened.orElseThrow().keys.keySet().stream()
+        .filter(key -> !StorageKeys.isReserved(key))
+        .toList();
   }
 
   /** The node dies; the first few unflushed batches may have made it. */
@@ -185,7 +187,7 @@ public final class Disk {
     final TreeMap<Long, Bytes> metas = new TreeMap<>();
     final TreeMap<Long, TreeMap<Long, Bytes>> logs = new TreeMap<>();
     final TreeMap<ArcStorage.RecordKey, Bytes> records = new TreeMap<>(ORDER);
-    final TreeSet<String> keys = new TreeSet<>(KeyScan.ORDER);
+    final TreeMap<String, Long> keys = new TreeMap<>(KeyScan.ORDER);
     long sequence;
     long keyWrites;
 
@@ -203,7 +205,7 @@ public final class Disk {
       copy.metas.putAll(metas);
       logs.forEach((arc, log) -> copy.logs.put(arc, new TreeMap<>(log)));
       copy.records.putAll(records);
-      copy.keys.addAll(keys);
+      copy.keys.putAll(keys);
       return copy;
     }
   }
@@ -265,10 +267,10 @@ public final class Disk {
     }
 
     @Override
-    public void putKey(String key) {
+    public void putKey(String key, long expires) {
       changes.add(
           tables -> {
-            tables.keys.add(key);
+            tables.keys.put(key, expires);
             tables.keyWrites++;
           });
     }
@@ -321,6 +323,11 @@ public final class Disk {
     @Override
     public boolean prefetch(Reads dryRun, int maxLoads, Runnable loaded) {
       return cache.prefetch(world, this, dryRun, loaded);
+    }
+
+    @Override
+    public <T> void read(Function<StorageReader, T> job, Consumer<T> done) {
+      cache.bypass(world, () -> job.apply(this), done);
     }
 
     @Override
@@ -410,11 +417,14 @@ public final class Disk {
     }
 
     @Override
-    public void keys(String prefix, String from, Predicate<String> visitor) {
+    public void index(String prefix, String from, IndexVisitor visitor) {
       for (String key :
-          tables.keys.tailSet(KeyScan.ORDER.compare(prefix, from) < 0 ? from : prefix)) {
+          tables
+              .keys
+              .navigableKeySet()
+              .tailSet(KeyScan.ORDER.compare(prefix, from) < 0 ? from : prefix)) {
         rows++;
-        if (!key.startsWith(prefix) || !visitor.test(key)) {
+        if (!key.startsWith(prefix) || !visitor.visit(key, tables.keys.getOrDefault(key, 0L))) {
           return;
         }
       }
@@ -446,6 +456,11 @@ public final class Disk {
         @Override
         public List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes) {
           return past.scan(arc, after, maxBytes);
+        }
+
+        @Override
+        public <T> void read(Supplier<T> job, Consumer<T> done) {
+          cache.bypass(world, job, done);
         }
 
         @Override

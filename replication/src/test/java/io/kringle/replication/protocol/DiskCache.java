@@ -16,7 +16,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The cache of a {@link Disk}. It holds all rows, except for those that a test has evicted. */
 public final class DiskCache {
@@ -24,6 +25,7 @@ public final class DiskCache {
   private final Set<Object> evicted = new HashSet<>();
 
   public Duration loadTime = Duration.ofMillis(10);
+  public Duration backgroundTime = Duration.ofMillis(1);
 
   /** Whether loaded rows are evicted again at once. */
   boolean isThrashing;
@@ -62,6 +64,15 @@ public final class DiskCache {
           });
     }
     return !missed.isEmpty();
+  }
+
+  /** Reads as another thread would, so that the result is outdated when it arrives. */
+  <T> void bypass(World world, Supplier<T> job, Consumer<T> done) {
+    loads += evicted.isEmpty() ? 0 : 1;
+    isDryRun = true;
+    T result = job.get();
+    isDryRun = false;
+    world.after(backgroundTime, () -> done.accept(result));
   }
 
   List<Object> misses(StorageReader disk, Reads reads) {
@@ -108,8 +119,8 @@ public final class DiskCache {
     }
 
     @Override
-    public void keys(String prefix, String from, Predicate<String> visitor) {
-      disk.keys(prefix, from, visitor);
+    public void index(String prefix, String from, IndexVisitor visitor) {
+      disk.index(prefix, from, visitor);
     }
 
     @Override

@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -68,7 +67,7 @@ final class SalvageTest {
     }
 
     @Override
-    public void keys(String prefix, String from, Predicate<String> visitor) {}
+    public void index(String prefix, String from, IndexVisitor visitor) {}
 
     @Override
     public long count(Arc arc) {

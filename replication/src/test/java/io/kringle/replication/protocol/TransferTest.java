@@ -15,6 +15,7 @@ import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** A member that the log does not reach gets every record once, whatever comes between. */
@@ -308,5 +309,22 @@ final class TransferTest {
     settle();
     assertThat(filling.replica.log.base()).isGreaterThan(begun);
     assertThat(sent()).isGreaterThan(RECORDS + RECORDS / 8);
+  }
+
+  @Test
+  void healthShowsProgressAndTimeLeft() {
+    grow(3, CONFIG);
+    returnAfterTheLogWasCut(2);
+    BooleanSupplier isShown =
+        () ->
+            cluster.live().stream()
+                .flatMap(node -> node.replication.arcHealth().stream())
+                .flatMap(health -> health.problems().stream())
+                .anyMatch(
+                    text ->
+                        text.matches(
+                            ".* is catching up \\([3-7]\\d % copied, about [1-4] s left\\)"));
+
+    assertThat(cluster.run(isShown, Duration.ofSeconds(30))).isTrue();
   }
 }

@@ -106,7 +106,8 @@ public final class ReplicaFixture
             Id.ofKey(write.key()),
             write.key(),
             RecordChecksum.close(Cluster.codec(), state),
-            RowChange.NEW_VERSION | (hasValue ? RowChange.INDEXED : 0));
+            RowChange.NEW_VERSION | (hasValue ? RowChange.INDEXED : 0),
+            0);
     return new Entry.Rows(term, 0, List.of(row), List.of(), Optional.empty(), hasValue, !hasValue);
   }
 

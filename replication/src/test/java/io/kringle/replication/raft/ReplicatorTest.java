@@ -45,6 +45,11 @@ final class ReplicatorTest {
     private int repetitions;
 
     @Override
+    public Optional<String> describeProgress() {
+      return Optional.empty();
+    }
+
+    @Override
     public boolean isOffering() {
       return false;
     }

@@ -6,14 +6,17 @@ import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.ArcStorage;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.watches.WatchObserver;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -285,5 +288,37 @@ class KeyScanTest {
     assertThat(list("", 100)).isEqualTo(keys);
     cluster.run(A_WHILE);
     assertIndexesHaveExactly(keys);
+  }
+
+  @Test
+  void listingAndCountingKeysReadNoRecords() {
+    grow(3);
+    List<String> keys = keys("k", 2_500);
+    for (int from = 0; from < keys.size(); from += 500) {
+      put(keys.subList(from, from + 500));
+    }
+    long before = cluster.live().stream().mapToLong(node -> node.disk.reads()).sum();
+
+    assertThat(count("k", "")).isEqualTo(keys.size());
+    assertThat(ok(page(new KeyScan("k", "", 100, true))).records())
+        .map(KeyScan.Listed::key)
+        .isEqualTo(keys.subList(0, 100));
+    assertThat(cluster.live().stream().mapToLong(node -> node.disk.reads()).sum())
+        .isEqualTo(before);
+  }
+
+  @Test
+  void countSkipsKeysOfDroppedReplicasThatAreStillIndexed() {
+    grow(1);
+    put(keys("k", 10));
+    Cluster.Node only = cluster.node(0);
+    only.disk.cache.backgroundTime = Duration.ofMinutes(1);
+    ReplicationContext context = only.groups().get(0).replica.node;
+    ArcStorage.Batch batch = context.storage.batch();
+    context.keyIndex.removeRecords(batch, Arc.CIRCLE);
+    context.storage.commit(batch, result -> {});
+
+    assertThat(count("k", "")).isZero();
+    assertThat(only.disk.keys()).hasSize(10);
   }
 }

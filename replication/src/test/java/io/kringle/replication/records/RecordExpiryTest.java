@@ -289,4 +289,20 @@ final class RecordExpiryTest {
     }
     assertThat(put("k", Duration.ofMillis(1)).isOk()).isTrue();
   }
+
+  @Test
+  void sweepKeepsRecordThatReplacedTombstoneWhileItWasRead() {
+    cluster.grow(1);
+    assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
+    Cluster.Node only = cluster.node(0);
+    only.put("k", "old");
+    only.delete("k");
+    only.disk.cache.backgroundTime = AGE.multipliedBy(2);
+    cluster.run(AGE);
+
+    assertThat(only.put("k", "new").isOk()).isTrue();
+    cluster.run(AGE.multipliedBy(2));
+
+    assertThat(get(0, "k").value()).contains(Bytes.utf8("new"));
+  }
 }

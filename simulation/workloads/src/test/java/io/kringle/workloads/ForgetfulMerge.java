@@ -120,8 +120,8 @@ public final class ForgetfulMerge implements WorldFilter {
     }
 
     @Override
-    public void putKey(String key) {
-      batch.putKey(key);
+    public void putKey(String key, long expires) {
+      batch.putKey(key, expires);
     }
 
     @Override

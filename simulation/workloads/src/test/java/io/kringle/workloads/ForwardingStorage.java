@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** Wraps the storage of a simulated node, and forwards what a subclass does not override. */
 public class ForwardingStorage implements ArcStorage {
@@ -63,8 +62,8 @@ public class ForwardingStorage implements ArcStorage {
   }
 
   @Override
-  public void keys(String prefix, String from, Predicate<String> visitor) {
-    storage.keys(prefix, from, visitor);
+  public void index(String prefix, String from, IndexVisitor visitor) {
+    storage.index(prefix, from, visitor);
   }
 
   @Override

@@ -383,9 +383,9 @@ public abstract class StorageContract {
     List<String> keys = List.of("a", "b", "b/1", "b/\uFFFD", "b/\uDBFF\uDFFF", "c");
     commit(
         batch -> {
-          batch.putKey("b/gone");
-          batch.putKey("c");
-          keys.forEach(batch::putKey);
+          batch.putKey("b/gone", 0);
+          batch.putKey("c", 0);
+          keys.forEach(key -> batch.putKey(key, 0));
         });
     commit(
         batch -> {
@@ -447,5 +447,44 @@ public abstract class StorageContract {
         commit(batch -> batch.removeLog(number, 0, Long.MAX_VALUE));
       }
     }
+  }
+
+  @Test
+  final void backgroundReadSeesEarlierReplayableChangesButNoLaterCommit()
+      throws InterruptedException {
+    Batch batch = storage.batch();
+    batch.putRecord(LOW, "k", bytes("v"));
+    batch.putKey("k", -7);
+    storage.commitReplayable(batch, written -> {});
+    List<Object> seen = new ArrayList<>();
+    storage.read(
+        reader -> {
+          List<Object> found = new ArrayList<>();
+          found.add(reader.record(LOW, "k"));
+          reader.index("", "", (key, expires) -> found.add(key + expires));
+          return found;
+        },
+        seen::addAll);
+    commit(later -> later.removeRecords(Arc.CIRCLE));
+    while (seen.isEmpty()) {
+      steps.runOne();
+    }
+
+    assertThat(seen).containsExactly(Optional.of(bytes("v")), "k-7");
+  }
+
+  @Test
+  final void viewOutlivesItsRunningRead() throws InterruptedException {
+    commit(batch -> batch.putRecord(LOW, "k", bytes("v")));
+    List<Integer> sizes = new ArrayList<>();
+    try (ArcStorage.View view = storage.view()) {
+      view.read(() -> view.scan(Arc.CIRCLE, Optional.empty(), PLENTY).size(), sizes::add);
+    }
+    commit(batch -> batch.removeRecords(Arc.CIRCLE));
+    while (sizes.isEmpty()) {
+      steps.runOne();
+    }
+
+    assertThat(sizes).containsExactly(1);
   }
 }

@@ -152,7 +152,7 @@ final class StorageModel {
       }
       case 7 -> {
         keys.add(indexed);
-        return batch -> batch.putKey(indexed);
+        return batch -> batch.putKey(indexed, 0);
       }
       case 8 -> {
         keys.remove(indexed);

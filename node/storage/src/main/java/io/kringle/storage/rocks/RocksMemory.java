@@ -2,12 +2,16 @@ package io.kringle.storage.rocks;
 
 import static io.kringle.common.SettingRules.require;
 
+import com.sun.management.OperatingSystemMXBean;
+import io.kringle.common.HeapShares;
 import io.kringle.common.settings.SettingsReader;
+import io.kringle.storage.StorageOptions;
+import java.lang.management.ManagementFactory;
 
 /**
- * The memory limits of RocksDB.
+ * The memory limits of RocksDB. A limit of 0 follows the memory that the process may use.
  *
- * @param cacheBytes size of the block cache, 1 MiB to 1 TiB
+ * @param cacheBytes size of the caches of blocks and blobs together, 1 MiB to 1 TiB
  * @param memtableBytes size of a memtable, 1 MiB to 1 GiB; a node normally has up to five, and
  *     about eight while its disk is behind
  */
@@ -16,20 +20,57 @@ public record RocksMemory(long cacheBytes, long memtableBytes) {
   private static final long MAX_CACHE = 1L << 40;
   private static final long MAX_MEMTABLE = 1L << 30;
 
+  /** The least that a node chooses by itself. */
+  static final RocksMemory SMALL = new RocksMemory(64 << 20, 16 << 20);
+
+  /** The shares of the memory outside the heap. Most of it is left to the page cache. */
+  private static final int CACHE_DIVISOR = 32;
+
+  private static final int MEMTABLE_DIVISOR = 64;
+
+  /** On a full disk, the reserve must hold a flush of all tables and a new write-ahead log. */
+  private static final int MEMTABLES_IN_RESERVE = 4;
+
+  /** Larger memtables slow each write, and lengthen the start after a crash. */
+  private static final long MAX_CHOSEN_MEMTABLE = 128 << 20;
+
   /** The defaults of {@code reference.conf}. */
   public static final RocksMemory DEFAULT =
       SettingsReader.defaults("store.rocksdb.", RocksMemory.class);
 
   public RocksMemory {
     require(
-        cacheBytes >= MIN_BYTES && cacheBytes <= MAX_CACHE,
+        cacheBytes == 0 || (cacheBytes >= MIN_BYTES && cacheBytes <= MAX_CACHE),
         "cache",
-        "must be between 1 MiB and 1 TiB",
+        "must be between 1 MiB and 1 TiB, or 0",
         cacheBytes);
     require(
-        memtableBytes >= MIN_BYTES && memtableBytes <= MAX_MEMTABLE,
+        memtableBytes == 0 || (memtableBytes >= MIN_BYTES && memtableBytes <= MAX_MEMTABLE),
         "memtable",
-        "must be between 1 MiB and 1 GiB",
+        "must be between 1 MiB and 1 GiB, or 0",
         memtableBytes);
+  }
+
+  /** Returns the limits for this process. In a container, the JVM reports the container's limit. */
+  static RocksMemory of(StorageOptions options) {
+    long totalBytes =
+        ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+            ? system.getTotalMemorySize()
+            : 0;
+    return options
+        .settings(RocksMemory.class)
+        .fittedTo(totalBytes - HeapShares.maxHeapBytes(), options.reserveBytes());
+  }
+
+  /** Replaces each 0, given the memory outside the heap and the reserve of the disk. */
+  RocksMemory fittedTo(long spareBytes, long reserveBytes) {
+    long cache = Math.min(MAX_CACHE, spareBytes / CACHE_DIVISOR);
+    long memtable =
+        Math.min(
+            MAX_CHOSEN_MEMTABLE,
+            Math.min(spareBytes / MEMTABLE_DIVISOR, reserveBytes / MEMTABLES_IN_RESERVE));
+    return new RocksMemory(
+        cacheBytes == 0 ? Math.max(SMALL.cacheBytes, cache) : cacheBytes,
+        memtableBytes == 0 ? Math.max(SMALL.memtableBytes, memtable) : memtableBytes);
   }
 }

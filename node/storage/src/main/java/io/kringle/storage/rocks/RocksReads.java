@@ -25,11 +25,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Snapshot;
 
 /**
  * Reads from the {@link RowCache} and from RocksDB: from memory on the node's thread, and from disk
@@ -152,16 +153,16 @@ final class RocksReads implements AutoCloseable {
 
   /** Visits the current rows, and blocks from the first one that is not in memory. */
   void visit(Table table, Span span, Predicate<Row> visitor) {
-    rows.visit(table, span, stored -> visitStored(table, null, span, stored), visitor);
+    rows.visit(table, span, stored -> visitStored(table, span, stored), visitor);
   }
 
   /** Visits rows likewise, but without the dirty ones. */
-  void visitStored(Table table, @Nullable Snapshot moment, Span span, Predicate<Row> visitor) {
+  private void visitStored(Table table, Span span, Predicate<Row> visitor) {
     try {
-      Optional<Span> rest = tables.visitCached(table, moment, span, visitor);
+      Optional<Span> rest = tables.visitCached(table, span, visitor);
       if (rest.isPresent()) {
         long start = System.nanoTime();
-        tables.visit(table, moment, rest.get(), visitor);
+        tables.visit(table, null, rest.get(), visitor);
         blocking.increment();
         count(start);
         readAhead(table, rest.get());
@@ -183,6 +184,44 @@ final class RocksReads implements AutoCloseable {
           };
       Load load = new Load(1, Set.of(), () -> isReadingAhead = false);
       load.start(unused -> load.visit(table, span, visitor));
+    }
+  }
+
+  /** Runs a job on the pool, and hands its result or its exception to the node's thread. */
+  <T> void offload(Supplier<T> job, Consumer<Supplier<T>> done) {
+    pool.execute(
+        () -> {
+          Supplier<T> result = attempt(job);
+          if (!closed) {
+            step.execute(
+                () -> {
+                  if (!closed) {
+                    done.accept(result);
+                  }
+                });
+          }
+        });
+  }
+
+  // Justification for the broad catch: the node's thread rethrows it.
+  @SuppressWarnings("IllegalCatch")
+  private <T> Supplier<T> attempt(Supplier<T> job) {
+    inUse.acquireUninterruptibly();
+    try {
+      T result = job.get();
+      return () -> result;
+    } catch (RuntimeException | Error failure) {
+      return () -> {
+        throw failure;
+      };
+    } finally {
+      inUse.release();
+    }
+  }
+
+  void checkOpen() {
+    if (closed) {
+      throw new IllegalStateException("the storage is closed");
     }
   }
 
@@ -248,7 +287,7 @@ final class RocksReads implements AutoCloseable {
 
     private void visitCached(Table table, Span span, Predicate<Row> visitor) {
       try {
-        if (tables.visitCached(table, null, span, visitor).isPresent()) {
+        if (tables.visitCached(table, span, visitor).isPresent()) {
           throw new CacheMiss();
         }
       } catch (RocksDBException e) {

@@ -11,17 +11,19 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 
 /**
- * Returns the space of deleted rows to a full disk. RocksDB flushes and compacts only as writes
- * fill its memtables, so it would never do so while writes are rejected.
+ * Frees the space of deleted rows. RocksDB flushes and compacts only as writes fill its memtables,
+ * so it would never do so on an idle node, or while a full disk rejects writes.
  *
- * <p>Called by one thread at a time. Compactions run in the background, at most half of the time.
+ * <p>Called by the node's thread. Compactions run in the background: at most a tenth of the time
+ * once there is much garbage, and at most half of the time for any garbage if space is low.
  */
 final class RocksReclaimer implements AutoCloseable {
   private static final Logger LOG = Logs.get(RocksReclaimer.class);
@@ -31,8 +33,33 @@ final class RocksReclaimer implements AutoCloseable {
   /** Compactions go on for this long, so that they do not stop just above the reserve. */
   private static final long LINGER_NANOS = Duration.ofMinutes(1).toNanos();
 
+  /** A compaction that leaves less than the reserve divided by this is cancelled. */
+  private static final int CRITICAL_DIVISOR = 8;
+
+  private static final long INSPECTION_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final int PAUSE_FACTOR = 9;
+
+  /** Garbage is worth a compaction from a fifth of the data; if space is low, from a 100th. */
+  private static final int GARBAGE_DIVISOR = 5;
+
+  private static final int URGENT_GARBAGE_DIVISOR = 100;
+  private static final long MIN_GARBAGE_BYTES = 8 << 20;
+
+  /** Each flush adds a blob file, however small. Many small ones are merged. */
+  private static final int MANY_FILES = 128;
+
+  private static final long SMALL_FILE_BYTES = 4 << 20;
+
   private final RocksTables tables;
-  private final BooleanSupplier isDiskCritical;
+  private final LongSupplier freeBytes;
+  private final long criticalBytes;
+  private final long memtableBytes;
+
+  /** The estimated size of what was deleted since the previous run. */
+  private final AtomicLong deletedBytes = new AtomicLong();
+
+  private boolean hasDroppedArc;
+  private volatile long nextInspectionAt = System.nanoTime() + INSPECTION_NANOS;
 
   /** One thread compacts, the other cancels it. Both are started on first use. */
   private final ScheduledExecutorService threads =
@@ -41,7 +68,7 @@ final class RocksReclaimer implements AutoCloseable {
   private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 
   /** Initially true, because a previous process may have left deleted rows. */
-  private boolean hasGarbage = true;
+  private volatile boolean hasGarbage = true;
 
   /** Whether a view was open at the previous run, which then kept the rows that it could see. */
   private boolean wasPinned;
@@ -50,34 +77,57 @@ final class RocksReclaimer implements AutoCloseable {
   private volatile long nextRunAt = System.nanoTime();
   private volatile boolean closed;
 
-  /**
-   * Creates an idle reclaimer.
-   *
-   * @param isDiskCritical whether a compaction must be cancelled before its output fills the disk;
-   *     called by any thread
-   */
-  RocksReclaimer(RocksTables tables, BooleanSupplier isDiskCritical) {
+  /** Creates an idle reclaimer. Any thread may ask for the free bytes of the disk. */
+  RocksReclaimer(
+      RocksTables tables, LongSupplier freeBytes, long reserveBytes, long memtableBytes) {
     this.tables = tables;
-    this.isDiskCritical = isDiskCritical;
+    this.freeBytes = freeBytes;
+    this.criticalBytes = reserveBytes / CRITICAL_DIVISOR;
+    this.memtableBytes = memtableBytes;
+  }
+
+  /** Notes the changes of a write-back before they are written. Any thread may call it. */
+  void writing(List<Change> changes) throws RocksDBException {
+    deletedBytes.addAndGet(tables.estimateShrinkage(changes));
   }
 
   /** Notes changes that were written. Any change of a record may replace a larger one. */
   void written(List<Change> changes) {
-    for (int i = 0; !hasGarbage && i < changes.size(); i++) {
+    for (int i = 0; i < changes.size(); i++) {
       Change change = changes.get(i);
-      hasGarbage = change.table() == Table.RECORDS || !(change instanceof Change.Put);
+      if (!hasGarbage && (change.table() == Table.RECORDS || !(change instanceof Change.Put))) {
+        hasGarbage = true;
+      }
+      hasDroppedArc |= change instanceof Change.RemoveSpan && change.table() == Table.RECORDS;
     }
   }
 
-  /** Starts a compaction that is due, if space is or was low. */
-  void check(boolean isLow) {
-    long now = System.nanoTime();
+  /** Starts a compaction that is due. */
+  void check(boolean isLow, long nowNanos) throws RocksDBException {
     if (isLow) {
-      activeUntil = now + LINGER_NANOS;
+      activeUntil = nowNanos + LINGER_NANOS;
     }
-    if (now - activeUntil < 0) {
+    if (nowNanos - activeUntil < 0) {
       startIfDue();
+    } else if (nowNanos - nextInspectionAt >= 0 && running.isDone() && !tables.hasOpenViews()) {
+      nextInspectionAt = nowNanos + INSPECTION_NANOS;
+      if (hasDroppedArc
+          || isMuch(deletedBytes.get(), tables.storedBytes())
+          || isWorthCollecting(tables.blobFiles(), false)) {
+        start(false, false);
+      }
     }
+  }
+
+  private static boolean isMuch(long garbageBytes, long allBytes) {
+    return garbageBytes >= Math.max(MIN_GARBAGE_BYTES, allBytes / GARBAGE_DIVISOR);
+  }
+
+  private static boolean isWorthCollecting(RocksTables.BlobFiles blobs, boolean isUrgent) {
+    return isUrgent
+        ? blobs.garbageBytes() > blobs.bytes() / URGENT_GARBAGE_DIVISOR
+        : isMuch(blobs.garbageBytes(), blobs.bytes())
+            || blobs.count() > MANY_FILES + blobs.bytes() / SMALL_FILE_BYTES;
   }
 
   /** Starts a compaction, unless one just ran or would gain nothing. */
@@ -90,11 +140,17 @@ final class RocksReclaimer implements AutoCloseable {
     if (hasGarbage || rewriteAll) {
       hasGarbage = false;
       wasPinned = isPinned;
-      running = CompletableFuture.runAsync(() -> compact(rewriteAll), threads);
+      start(rewriteAll, true);
     }
   }
 
-  private void compact(boolean rewriteAll) {
+  private void start(boolean rewriteAll, boolean isUrgent) {
+    hasDroppedArc = false;
+    deletedBytes.set(0);
+    running = CompletableFuture.runAsync(() -> reclaim(rewriteAll, isUrgent), threads);
+  }
+
+  private void reclaim(boolean rewriteAll, boolean isUrgent) {
     long start = System.nanoTime();
     try {
       // The flush releases the write-ahead logs. The log table goes next: little of it is live.
@@ -102,6 +158,7 @@ final class RocksReclaimer implements AutoCloseable {
       compact(Table.LOG, rewriteAll);
       compact(Table.RECORDS, rewriteAll);
       compact(Table.KEYS, rewriteAll);
+      collectBlobs(isUrgent);
     } catch (RocksDBException e) {
       if (!closed) {
         LOG.warn("Failed to reclaim disk space; retrying after the next delete: {}", e.toString());
@@ -109,6 +166,31 @@ final class RocksReclaimer implements AutoCloseable {
     } finally {
       long end = System.nanoTime();
       nextRunAt = end + Math.max(MIN_PAUSE_NANOS, end - start);
+      nextInspectionAt = end + Math.max(INSPECTION_NANOS, PAUSE_FACTOR * (end - start));
+    }
+  }
+
+  /**
+   * A blob file has rows from all over the table, so it goes only at the end of a pass. A pass
+   * therefore takes only as many files as fit into half of the free space.
+   */
+  private void collectBlobs(boolean isUrgent) throws RocksDBException {
+    RocksTables.BlobFiles blobs = tables.blobFiles();
+    if (!isWorthCollecting(blobs, isUrgent)) {
+      return;
+    }
+    long roomBytes = (freeBytes.getAsLong() - criticalBytes) / 2;
+    boolean fitsWhole = blobs.bytes() - blobs.garbageBytes() <= roomBytes;
+    // RocksDB rounds the number of files down.
+    double files = Math.max(1, roomBytes / memtableBytes) + 0.5;
+    try {
+      tables.collectBlobs(fitsWhole ? 1 : Math.min(1, files / blobs.count()));
+      compact(Table.RECORDS, true);
+    } finally {
+      tables.collectBlobs(0);
+    }
+    if (!fitsWhole) {
+      hasGarbage = true;
     }
   }
 
@@ -132,7 +214,7 @@ final class RocksReclaimer implements AutoCloseable {
 
   /** Synchronized with closing the options: a call on a closed handle would crash the process. */
   private synchronized void cancelIfNeeded(CompactRangeOptions options) {
-    if (options.isOwningHandle() && (closed || isDiskCritical.getAsBoolean())) {
+    if (options.isOwningHandle() && (closed || freeBytes.getAsLong() < criticalBytes)) {
       options.setCanceled(true);
     }
   }

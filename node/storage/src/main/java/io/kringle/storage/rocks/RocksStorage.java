@@ -7,6 +7,7 @@ import io.kringle.common.io.DaemonThreads;
 import io.kringle.common.io.SyncedFiles;
 import io.kringle.replication.Integrity;
 import io.kringle.replication.Reads;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.WritePressure;
 import io.kringle.ring.Arc;
@@ -17,7 +18,6 @@ import io.kringle.storage.SyncMetrics;
 import io.kringle.storage.table.Change;
 import io.kringle.storage.table.ChangeBatch;
 import io.kringle.storage.table.Keys;
-import io.kringle.storage.table.RecordScan;
 import io.kringle.storage.table.Row;
 import io.kringle.storage.table.Span;
 import io.kringle.storage.table.Table;
@@ -34,11 +34,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Snapshot;
 import org.rocksdb.WALRecoveryMode;
 
 /**
@@ -62,9 +62,6 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
 
   /** The backlog is measured again after this time. */
   private static final long BACKLOG_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
-  /** A compaction that leaves less than the reserve divided by this is cancelled. */
-  private static final int CRITICAL_DIVISOR = 8;
 
   /** The row cache takes the memory limit divided by this: 8 % of the heap by default. */
   private static final int ROW_CACHE_DIVISOR = 5;
@@ -103,11 +100,10 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     this.tables = tables;
     this.marker = marker;
     this.reserveBytes = options.reserveBytes();
-    long criticalBytes = reserveBytes / CRITICAL_DIVISOR;
+    long memtableBytes = RocksMemory.of(options).memtableBytes();
     this.reclaimer =
-        new RocksReclaimer(tables, () -> directory.toFile().getUsableSpace() < criticalBytes);
-    this.throttle =
-        new WriteThrottle(options.settings(RocksMemory.class).memtableBytes(), System.nanoTime());
+        new RocksReclaimer(tables, directory.toFile()::getUsableSpace, reserveBytes, memtableBytes);
+    this.throttle = new WriteThrottle(memtableBytes, System.nanoTime());
     this.step = options.step();
     this.fault = new RocksFault(directory);
     this.rows =
@@ -116,7 +112,12 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
         new WriteBack(
             rows,
             this::describeRows,
-            changes -> fault.unlessFaulty(() -> tables.writeSorted(changes)),
+            changes ->
+                fault.unlessFaulty(
+                    () -> {
+                      reclaimer.writing(changes);
+                      tables.writeSorted(changes);
+                    }),
             reclaimer::written,
             step);
     this.reads = new RocksReads(tables, rows, step, fault::unreadable);
@@ -424,8 +425,11 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     StorageSpace space = new StorageSpace.Disk(freeBytes, reserveBytes);
     isLowOnSpace = space.isLow();
     if (!fault.isPresent() && !closed) {
-      reclaimer.check(isLowOnSpace || isShortOfSpace);
-      fault.unlessFaulty(tables::flushIdleDeletes);
+      fault.unlessFaulty(
+          () -> {
+            reclaimer.check(isLowOnSpace || isShortOfSpace, now);
+            tables.flushIdleDeletes();
+          });
     }
     return space;
   }
@@ -456,33 +460,43 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   }
 
   @Override
+  public <T> void read(Function<StorageReader, T> job, Consumer<T> done) {
+    checkOpen();
+    writeBack.whenWritten(
+        () -> {
+          if (fault.isPresent()) {
+            step.execute(() -> readUnwritten(job, done));
+          } else if (!closed) {
+            try (RocksSnapshot snapshot = new RocksSnapshot(tables, reads, fault)) {
+              snapshot.read(() -> job.apply(snapshot), done);
+            }
+          }
+        });
+  }
+
+  /** After a failure, rows may remain dirty, and only the node's thread can read those. */
+  private <T> void readUnwritten(Function<StorageReader, T> job, Consumer<T> done) {
+    if (!closed) {
+      done.accept(job.apply(this));
+    }
+  }
+
+  @Override
   public View view() {
     checkOpen();
     writeBack.flush();
-    // After a failure, rows may remain dirty. They no longer change, so the view can include them.
-    boolean hasDirtyRows = rows.dirtyBytes() > 0;
-    Snapshot moment = tables.view();
+    if (rows.dirtyBytes() == 0) {
+      return new RocksSnapshot(tables, reads, fault);
+    }
+    // The write-back has failed, so the storage itself no longer changes.
     return new View() {
       @Override
       public List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes) {
-        checkOpen();
-        return RecordScan.scan(this::visitRecords, arc, after, maxBytes);
-      }
-
-      private void visitRecords(Span span, Predicate<Row> visitor) {
-        if (hasDirtyRows) {
-          reads.visit(Table.RECORDS, span, visitor);
-        } else {
-          reads.visitStored(Table.RECORDS, moment, span, visitor);
-        }
+        return RocksStorage.this.scan(arc, after, maxBytes);
       }
 
       @Override
-      public void close() {
-        if (!closed) {
-          tables.release(moment);
-        }
-      }
+      public void close() {}
     };
   }
 
@@ -528,6 +542,11 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   /** For tests. */
   RocksTables tables() {
     return tables;
+  }
+
+  /** For tests. */
+  RocksReclaimer reclaimer() {
+    return reclaimer;
   }
 
   /** For tests. */

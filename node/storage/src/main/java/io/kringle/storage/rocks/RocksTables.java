@@ -16,10 +16,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -29,6 +32,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Holder;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -41,9 +45,8 @@ import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 
 /**
- * Maps the tables to column families of a RocksDB. Not thread-safe, except for {@link #get}, {@link
- * #visit}, {@link #writeSorted}, {@link #sequence}, {@link #sync}, {@link #flush} and {@link
- * #compact}.
+ * Maps the tables to column families of a RocksDB. Only the node's thread may call {@link
+ * #write(List)}, and take or release views.
  */
 final class RocksTables implements AutoCloseable {
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -51,6 +54,9 @@ final class RocksTables implements AutoCloseable {
   private static final int SORTED_BATCH_BYTES = 256 * 1024;
   private static final Comparator<Change> ROW_ORDER =
       Comparator.comparing(Change::table).thenComparing(RocksTables::key, Keys.ORDER);
+
+  /** One in this many changed records is compared with the row that it replaces. */
+  private static final int SAMPLE_INTERVAL = 64;
 
   private final RocksTuning tuning;
   private final RocksDB database;
@@ -62,7 +68,7 @@ final class RocksTables implements AutoCloseable {
 
   private final ReadOptions cacheOnly = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
   private final AtomicLong writtenBytes = new AtomicLong();
-  private int openViews;
+  private final Set<Snapshot> openViews = new HashSet<>();
 
   /**
    * The deletes from the key index since {@link #flushIdleDeletes} flushed, and the last one's
@@ -96,8 +102,7 @@ final class RocksTables implements AutoCloseable {
   static RocksTables open(Path directory, StorageOptions options, WALRecoveryMode damage)
       throws IOException {
     TableFiles before = TableFiles.list(directory);
-    RocksTuning tuning =
-        new RocksTuning(options.durability(), options.settings(RocksMemory.class), damage);
+    RocksTuning tuning = new RocksTuning(options.durability(), RocksMemory.of(options), damage);
     try {
       List<ColumnFamilyHandle> families = new ArrayList<>();
       RocksDB database =
@@ -116,8 +121,7 @@ final class RocksTables implements AutoCloseable {
   static RocksTables openRemains(Path directory) throws IOException {
     NativeLibrary.load(directory);
     RocksTuning tuning =
-        new RocksTuning(
-            Durability.OS, RocksMemory.DEFAULT, WALRecoveryMode.SkipAnyCorruptedRecords);
+        new RocksTuning(Durability.OS, RocksMemory.SMALL, WALRecoveryMode.SkipAnyCorruptedRecords);
     try {
       List<ColumnFamilyHandle> families = new ArrayList<>();
       // The key index, which is the last table, is not needed here.
@@ -184,6 +188,12 @@ final class RocksTables implements AutoCloseable {
     return Optional.ofNullable(database.get(family(table), key.array())).map(Bytes::of);
   }
 
+  Optional<Bytes> get(Table table, Snapshot moment, Bytes key) throws RocksDBException {
+    try (ReadOptions options = new ReadOptions().setSnapshot(moment)) {
+      return Optional.ofNullable(database.get(family(table), options, key.array())).map(Bytes::of);
+    }
+  }
+
   /**
    * Reads a row without the disk.
    *
@@ -223,8 +233,7 @@ final class RocksTables implements AutoCloseable {
   }
 
   /** Visits rows without the disk. Returns the rest of the span if that ends the visit. */
-  Optional<Span> visitCached(
-      Table table, @Nullable Snapshot moment, Span span, Predicate<Row> visitor)
+  Optional<Span> visitCached(Table table, Span span, Predicate<Row> visitor)
       throws RocksDBException {
     Bytes[] last = new Bytes[1];
     Predicate<Row> tracking =
@@ -233,7 +242,7 @@ final class RocksTables implements AutoCloseable {
           return visitor.test(row);
         };
     try {
-      visit(table, moment, ReadTier.BLOCK_CACHE_TIER, span, tracking);
+      visit(table, null, ReadTier.BLOCK_CACHE_TIER, span, tracking);
       return Optional.empty();
     } catch (RocksDBException e) {
       if (isMiss(e)) {
@@ -255,7 +264,8 @@ final class RocksTables implements AutoCloseable {
     if (span.isEmpty()) {
       return;
     }
-    try (ReadOptions options = new ReadOptions().setSnapshot(moment).setReadTier(tier);
+    try (ReadOptions options =
+            new ReadOptions().setSnapshot(moment).setReadTier(tier).setFillCache(moment == null);
         Slice end = new Slice(span.to().array());
         RocksIterator iterator =
             database.newIterator(family(table), options.setIterateUpperBound(end))) {
@@ -269,13 +279,15 @@ final class RocksTables implements AutoCloseable {
 
   /** Takes a snapshot of the tables, which the caller must release. No write may be running. */
   Snapshot view() {
-    openViews++;
-    return database.getSnapshot();
+    Snapshot view = database.getSnapshot();
+    openViews.add(view);
+    return view;
   }
 
   void release(Snapshot view) {
-    openViews--;
-    database.releaseSnapshot(view);
+    if (openViews.remove(view)) {
+      database.releaseSnapshot(view);
+    }
   }
 
   /** Writes changes atomically. */
@@ -377,7 +389,7 @@ final class RocksTables implements AutoCloseable {
   }
 
   boolean hasOpenViews() {
-    return openViews > 0;
+    return !openViews.isEmpty();
   }
 
   /** Writes all memtables to files, and waits for that. */
@@ -403,6 +415,45 @@ final class RocksTables implements AutoCloseable {
     }
   }
 
+  /**
+   * Estimates by how many bytes some changes, which are not written yet, will shrink the records.
+   * RocksDB itself learns that only in a compaction. Reads a sample from the disk.
+   */
+  long estimateShrinkage(List<Change> changes) throws RocksDBException {
+    long bytes = 0;
+    for (Change change : changes) {
+      if (change.table() == Table.RECORDS
+          && ThreadLocalRandom.current().nextInt(SAMPLE_INTERVAL) == 0) {
+        Bytes key = key(change);
+        int before = database.get(family(Table.RECORDS), key.array(), Bytes.EMPTY.array());
+        int after = change instanceof Change.Put put ? put.value().size() : -key.size();
+        bytes += before == RocksDB.NOT_FOUND ? 0 : Math.max(0, before - after);
+      }
+    }
+    return bytes * SAMPLE_INTERVAL;
+  }
+
+  /** The blob files, and those bytes in them that compactions have found to be obsolete. */
+  record BlobFiles(long count, long bytes, long garbageBytes) {}
+
+  BlobFiles blobFiles() throws RocksDBException {
+    ColumnFamilyHandle records = family(Table.RECORDS);
+    return new BlobFiles(
+        database.getLongProperty(records, "rocksdb.num-blob-files"),
+        database.getLongProperty(records, "rocksdb.live-blob-file-size"),
+        database.getLongProperty(records, "rocksdb.live-blob-file-garbage-size"));
+  }
+
+  /** Makes compactions move the live rows out of this share of the blob files, oldest first. */
+  void collectBlobs(double share) throws RocksDBException {
+    database.setOptions(
+        family(Table.RECORDS),
+        MutableColumnFamilyOptions.builder()
+            .setEnableBlobGarbageCollection(share > 0)
+            .setBlobGarbageCollectionAgeCutoff(share)
+            .build());
+  }
+
   /** Compacts a whole table, and waits for that. */
   void compact(Table table, CompactRangeOptions options) throws RocksDBException {
     database.compactRange(family(table), null, null, options);
@@ -419,6 +470,7 @@ final class RocksTables implements AutoCloseable {
 
   @Override
   public void close() {
+    List.copyOf(openViews).forEach(this::release);
     batch.close();
     cacheOnly.close();
     families.forEach(ColumnFamilyHandle::close);

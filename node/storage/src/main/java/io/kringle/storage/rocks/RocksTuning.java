@@ -40,11 +40,11 @@ final class RocksTuning implements AutoCloseable {
   private static final int MEMTABLES_IN_WAL = 4;
 
   /**
-   * The size of the first level, and of the input of one compaction, in memtables. A compaction
-   * writes its output before it deletes its input; at RocksDB's default of 1.6 GB it would not fit
-   * into the reserve of a full disk.
+   * The size of the first level, and of the input of one compaction, in files. A compaction writes
+   * its output before it deletes its input; at RocksDB's default of 1.6 GB it would not fit into
+   * the reserve of a full disk.
    */
-  private static final int MEMTABLES_PER_COMPACTION = 4;
+  private static final int FILES_PER_COMPACTION = 4;
 
   /** The key index divides one memtable's size, because a small one holds few delete markers. */
   private static final int KEYS_MEMTABLES = 4;
@@ -55,12 +55,22 @@ final class RocksTuning implements AutoCloseable {
   /** Four shards. RocksDB's default makes them too small to hold the block of a large value. */
   private static final int CACHE_SHARD_BITS = 2;
 
+  /**
+   * A row of this size lies in a blob file, so that compactions rewrite only its key (Lu and others
+   * 2016, "WiscKey"). RocksDB's own collection of such files would rewrite the oldest ones even
+   * without garbage, so {@link RocksReclaimer} turns it on only when it pays.
+   */
+  private static final long MIN_BLOB_BYTES = 512;
+
+  private static final long MAX_TABLE_FILE_BYTES = 16 << 20;
+
   private static final long INFO_LOG_BYTES = 1L << 20;
   private static final int INFO_LOG_FILES = 2;
   private static final int OPEN_FILES = 512;
 
   private final Deque<AbstractNativeReference> handles = new ArrayDeque<>();
   private final long memtableBytes;
+  private final long blobCacheBytes;
   private final Cache cache;
   private final BloomFilter filter = keep(new BloomFilter(BLOOM_BITS_PER_KEY));
 
@@ -69,7 +79,9 @@ final class RocksTuning implements AutoCloseable {
 
   RocksTuning(Durability durability, RocksMemory memory, WALRecoveryMode damage) {
     memtableBytes = memory.memtableBytes();
-    cache = keep(new LRUCache(memory.cacheBytes(), CACHE_SHARD_BITS));
+    // The Java API cannot give blocks and blobs one cache.
+    blobCacheBytes = memory.cacheBytes() / 2;
+    cache = keep(new LRUCache(memory.cacheBytes() - blobCacheBytes, CACHE_SHARD_BITS));
     boolean withoutWal = durability == Durability.MEMORY;
     database =
         keep(withVerifiedLogs())
@@ -82,6 +94,8 @@ final class RocksTuning implements AutoCloseable {
             // A write of the log then does not wait while a write-back fills the memtable. The
             // price is that a snapshot is stable only if no write was running when it was taken.
             .setUnorderedWrite(true)
+            // A scan reads each blob file in order, so the system's read-ahead must stay on.
+            .setAdviseRandomOnOpen(false)
             .setMaxOpenFiles(OPEN_FILES)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setMaxLogFileSize(INFO_LOG_BYTES)
@@ -105,7 +119,14 @@ final class RocksTuning implements AutoCloseable {
   }
 
   ColumnFamilyOptions table(Table table) {
-    return keep(table == Table.KEYS ? purgingDeletes() : new ColumnFamilyOptions())
+    long fileBytes = Math.min(memtableBytes, MAX_TABLE_FILE_BYTES);
+    ColumnFamilyOptions options =
+        switch (table) {
+          case KEYS -> purgingDeletes();
+          case RECORDS -> withBlobFiles();
+          case META, LOG -> new ColumnFamilyOptions();
+        };
+    return keep(options)
         .setWriteBufferSize(
             switch (table) {
               case META -> META_MEMTABLE_BYTES;
@@ -120,9 +141,9 @@ final class RocksTuning implements AutoCloseable {
         // The write of a new key first looks for its record, in vain.
         .setMemtablePrefixBloomSizeRatio(table == Table.RECORDS ? MEMTABLE_FILTER_SHARE : 0)
         .setMemtableWholeKeyFiltering(true)
-        .setTargetFileSizeBase(memtableBytes)
-        .setMaxBytesForLevelBase(MEMTABLES_PER_COMPACTION * memtableBytes)
-        .setMaxCompactionBytes(MEMTABLES_PER_COMPACTION * memtableBytes)
+        .setTargetFileSizeBase(fileBytes)
+        .setMaxBytesForLevelBase(FILES_PER_COMPACTION * fileBytes)
+        .setMaxCompactionBytes(FILES_PER_COMPACTION * fileBytes)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setTableFormatConfig(format(table));
   }
@@ -139,14 +160,31 @@ final class RocksTuning implements AutoCloseable {
         "table_properties_collectors",
         "{id=CompactOnDeletionCollector;window_size=%s;deletion_trigger=%s}"
             .formatted(MANY_DELETES, MANY_DELETES / 2));
+    // With equal compression, a new file that overlaps no other is only moved, markers and all.
+    return parse(option)
+        .setCompressionPerLevel(
+            List.of(CompressionType.NO_COMPRESSION, CompressionType.LZ4_COMPRESSION));
+  }
+
+  private ColumnFamilyOptions withBlobFiles() {
+    Properties option = new Properties();
+    option.setProperty(
+        "blob_cache",
+        "{capacity=%s;num_shard_bits=%s}".formatted(blobCacheBytes, CACHE_SHARD_BITS));
+    return parse(option)
+        .setEnableBlobFiles(true)
+        .setMinBlobSize(MIN_BLOB_BYTES)
+        .setBlobFileSize(memtableBytes)
+        .setBlobCompressionType(CompressionType.LZ4_COMPRESSION);
+  }
+
+  private ColumnFamilyOptions parse(Properties option) {
     ColumnFamilyOptions options =
         ColumnFamilyOptions.getColumnFamilyOptionsFromProps(keep(new ConfigOptions()), option);
     if (options == null) {
       throw new IllegalStateException("RocksDB does not support the options " + option);
     }
-    // With equal compression, a new file that overlaps no other is only moved, markers and all.
-    return options.setCompressionPerLevel(
-        List.of(CompressionType.NO_COMPRESSION, CompressionType.LZ4_COMPRESSION));
+    return options;
   }
 
   /**

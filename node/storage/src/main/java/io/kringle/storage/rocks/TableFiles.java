@@ -9,8 +9,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The table files of a closed database. An open that runs out of space leaves new ones behind,
- * which only a successful open removes, so repeated attempts would take all space that is freed.
+ * The table and blob files of a closed database. An open that runs out of space leaves new ones
+ * behind, which only a successful open removes, so repeated attempts would take all space that is
+ * freed.
  *
  * @param manifest the name and size of the current manifest, which lists the tables in use
  */
@@ -21,7 +22,9 @@ record TableFiles(Path directory, String manifest, Set<Path> tables) {
       return new TableFiles(
           directory,
           manifest(directory),
-          files.filter(file -> file.toString().endsWith(".sst")).collect(Collectors.toSet()));
+          files
+              .filter(file -> file.toString().endsWith(".sst") || file.toString().endsWith(".blob"))
+              .collect(Collectors.toSet()));
     }
   }
 

@@ -47,6 +47,9 @@ final class WriteBack implements AutoCloseable {
   /** The callbacks of the changes that wait for the next write-back. */
   private List<Consumer<Result<Void>>> callbacks = new ArrayList<>();
 
+  /** The tasks that wait for the next write-back to end. */
+  private final List<Runnable> readers = new ArrayList<>();
+
   private long oldestAt;
   private long changedBytes;
   private @Nullable Job running;
@@ -93,7 +96,34 @@ final class WriteBack implements AutoCloseable {
         || callbacks.size() >= MAX_CALLBACKS
         || nowNanos - oldestAt >= MAX_AGE_NANOS) {
       Job job = start(thread);
-      thread.execute(() -> step.execute(() -> finish(job)));
+      thread.execute(
+          () ->
+              step.execute(
+                  () -> {
+                    finish(job);
+                    startForReaders();
+                  }));
+    }
+  }
+
+  /**
+   * Runs a task once the rows that are dirty now are written or have failed, at a moment when no
+   * write is running. That may be within this call, or within {@link #flush}.
+   */
+  void whenWritten(Runnable task) {
+    if (!callbacks.isEmpty()) {
+      readers.add(task);
+      startForReaders();
+    } else if (running != null) {
+      running.readers.add(task);
+    } else {
+      task.run();
+    }
+  }
+
+  private void startForReaders() {
+    if (!readers.isEmpty()) {
+      startIfDue(System.nanoTime(), true);
     }
   }
 
@@ -130,6 +160,8 @@ final class WriteBack implements AutoCloseable {
       job = new Job(List.of(), callbacks, CompletableFuture.completedFuture(lastResult));
     }
     running = job;
+    job.readers.addAll(readers);
+    readers.clear();
     callbacks = new ArrayList<>();
     changedBytes = 0;
     return job;
@@ -149,6 +181,7 @@ final class WriteBack implements AutoCloseable {
     }
     List<Consumer<Result<Void>>> waiting = job.callbacks;
     step.execute(() -> waiting.forEach(written -> written.accept(result)));
+    job.readers.forEach(Runnable::run);
   }
 
   /** Writes all dirty rows, and ends the thread. */
@@ -162,6 +195,7 @@ final class WriteBack implements AutoCloseable {
     final List<Change> changes;
     final List<Consumer<Result<Void>>> callbacks;
     final CompletableFuture<Result<Void>> result;
+    final List<Runnable> readers = new ArrayList<>();
 
     Job(
         List<Change> changes,

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Finds out which reads of an operation would have to wait for the disk, in a dry run. A read that
@@ -97,18 +96,18 @@ public final class CacheProbe implements StorageReader {
   }
 
   @Override
-  public void keys(String prefix, String from, Predicate<String> visitor) {
+  public void index(String prefix, String from, IndexVisitor visitor) {
     if (isFull()) {
       return;
     }
     String[] last = {from};
     try {
-      cache.keys(
+      cache.index(
           prefix,
           from,
-          key -> {
+          (key, expires) -> {
             last[0] = key;
-            return visitor.test(key) && !isFull();
+            return visitor.visit(key, expires) && !isFull();
           });
     } catch (CacheMiss miss) {
       String start = last[0];

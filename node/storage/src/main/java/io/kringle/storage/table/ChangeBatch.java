@@ -109,8 +109,8 @@ public final class ChangeBatch implements Batch {
   }
 
   @Override
-  public void putKey(String key) {
-    add(new Change.Put(Table.KEYS, Keys.indexed(key), Bytes.EMPTY));
+  public void putKey(String key, long expires) {
+    add(new Change.Put(Table.KEYS, Keys.indexed(key), Keys.expiry(expires)));
   }
 
   @Override

@@ -96,6 +96,17 @@ public final class Keys {
     return Bytes.utf8(key);
   }
 
+  /** Returns the value of a row of the key index. Most keys do not expire, and need none. */
+  static Bytes expiry(long expires) {
+    return expires == 0
+        ? Bytes.EMPTY
+        : Bytes.of(ByteBuffer.allocate(Long.BYTES).putLong(expires).array());
+  }
+
+  static long expiryOf(Bytes value) {
+    return value.size() == 0 ? 0 : BigEndian.getLong(value.array(), 0);
+  }
+
   /** Returns the rows of the key index that have a prefix, from a key on. */
   public static Span indexed(String prefix, String from) {
     Bytes first = indexed(prefix);

@@ -53,8 +53,11 @@ public abstract class TableReader implements StorageReader {
   }
 
   @Override
-  public final void keys(String prefix, String from, Predicate<String> visitor) {
-    visit(Table.KEYS, Keys.indexed(prefix, from), row -> visitor.test(row.key().toUtf8()));
+  public final void index(String prefix, String from, IndexVisitor visitor) {
+    visit(
+        Table.KEYS,
+        Keys.indexed(prefix, from),
+        row -> visitor.visit(row.key().toUtf8(), Keys.expiryOf(row.value())));
   }
 
   /** {@inheritDoc} Exact on small arcs, and sampled on larger ones: see {@link RecordCount}. */

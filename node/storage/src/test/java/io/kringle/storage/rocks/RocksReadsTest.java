@@ -58,7 +58,7 @@ final class RocksReadsTest {
     for (int i = 0; i < 2 * RECORDS; i += 2) {
       ArcStorage.Batch batch = storage.batch();
       batch.putRecord(Id.ofKey(key(i)), key(i), value(i));
-      batch.putKey(key(i));
+      batch.putKey(key(i), 0);
       storage.commit(batch, result -> {});
     }
     storage.close();

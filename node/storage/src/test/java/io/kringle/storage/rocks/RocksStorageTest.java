@@ -414,9 +414,9 @@ final class RocksStorageTest extends StorageContract {
     Path directory = temporary.resolve("data");
     RocksStorage storage = open(directory, Durability.OS);
     Batch batch = storage.batch();
-    batch.putKey("kept");
+    batch.putKey("kept", 0);
     for (int i = 0; i < 5_000; i++) {
-      batch.putKey("k" + i);
+      batch.putKey("k" + i, 0);
       batch.removeKey("k" + i);
     }
     storage.commit(batch, result -> {});

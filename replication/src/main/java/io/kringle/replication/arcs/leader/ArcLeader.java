@@ -99,7 +99,7 @@ public final class ArcLeader {
 
   /** Notifies the duties and the waiting callers of applied entries. */
   public void applied() {
-    List<DecodedRow> rows = overlay.takeApplied();
+    List<DecodedRow> rows = overlay.takeApplied(sweep::changed);
     for (int i = 0; i < duties.size(); i++) {
       duties.get(i).applied(rows);
     }

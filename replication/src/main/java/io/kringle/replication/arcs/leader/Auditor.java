@@ -30,6 +30,13 @@ final class Auditor {
   /** The minimum time that members get to reply, however frequent the audits. */
   private static final Duration MIN_TIMEOUT = Duration.ofSeconds(30);
 
+  /**
+   * The mean pause after an audit, for each voter, in multiples of the time that its reading took.
+   * A node has about as many replicas as an arc has voters, and a reading works at most half of the
+   * time, so audits average at most 1.25 % of a processor at any size.
+   */
+  private static final int PAUSE_FACTOR = 40;
+
   private final Replica replica;
   private final ReplicationContext node;
   private final Leadership leadership;
@@ -37,7 +44,7 @@ final class Auditor {
   private final Map<Id, List<Long>> reports = new TreeMap<>();
   private Timer timer = Timer.NONE;
   private long round;
-  private long begunNanos;
+  private Duration readingTime = Duration.ZERO;
   private boolean isOpen;
 
   Auditor(Replica replica, Leadership leadership, Audit local) {
@@ -55,7 +62,8 @@ final class Auditor {
   /** Adds jitter, so that a node's arcs are not audited simultaneously. */
   void scheduleNext() {
     isOpen = false;
-    long mean = node.config.auditEvery().toMillis();
+    long pause = readingTime.toMillis() * PAUSE_FACTOR * replica.configuration().voters().size();
+    long mean = Math.max(node.config.auditEvery().toMillis(), pause);
     long wait = mean / 2 + node.world.random().nextLong(mean);
     timer = node.world.after(Duration.ofMillis(wait), this::audit);
   }
@@ -66,7 +74,6 @@ final class Auditor {
       reports.clear();
       round = node.world.random().nextLong();
       isOpen = true;
-      begunNanos = node.world.now();
       timer = node.world.after(timeout(), this::timedOut);
       replica.append(new Entry.Audit(replica.term(), round));
     } else {
@@ -91,16 +98,18 @@ final class Auditor {
 
   /** Gives the other members twice the time that this one has needed, if that is more. */
   private void awaitOthers() {
-    Duration needed = Duration.ofNanos(node.world.now() - begunNanos);
-    if (needed.multipliedBy(2).compareTo(timeout()) > 0) {
+    if (readingTime.multipliedBy(2).compareTo(timeout()) > 0) {
       timer.cancel();
-      timer = node.world.after(needed, this::judge);
+      timer = node.world.after(readingTime, this::judge);
     }
   }
 
   void onDigests(Peer from, RepairMessage.AuditReport report) {
     if (isOpen && report.round() == round && replica.configurations.applied().votes(from)) {
       reports.put(from.id(), report.digests());
+      if (from.equals(node.self())) {
+        readingTime = local.readingTime();
+      }
       boolean all =
           replica.configurations.applied().voters().stream()
               .allMatch(voter -> reports.containsKey(voter.id()) || node.isGone(voter));

@@ -1,6 +1,5 @@
 package io.kringle.replication.arcs.leader;
 
-import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageReader;
 import java.util.List;
 
@@ -29,7 +28,7 @@ public interface LeaderDuty {
   default void sweepBegins() {}
 
   /** Reads what {@link #sweep} will read for these rows. */
-  default void dryRunSweep(StorageReader reader, List<ArcStorage.StoredRecord> rows) {}
+  default void dryRunSweep(StorageReader reader, List<DecodedRow> rows) {}
 
   /** Looks for work in the next rows of a scan. */
   default void sweep(List<DecodedRow> rows) {}

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -191,7 +192,9 @@ public final class Overlay {
       Pending row = draftRows.get(i);
       Bytes sealed =
           row.value == null ? Bytes.EMPTY : RecordChecksum.close(replica.node.codec, row.value);
-      rows[i] = new RowChange(row.id, row.key, sealed, row.flags);
+      long until =
+          row.value != null && (row.flags & RowChange.INDEXED) != 0 ? row.value.indexedUntil() : 0;
+      rows[i] = new RowChange(row.id, row.key, sealed, row.flags, until);
     }
     replica.append(
         new Entry.Rows(
@@ -210,12 +213,13 @@ public final class Overlay {
   }
 
   /** Drops the changes that are applied, and returns the rows that they have put. */
-  List<DecodedRow> takeApplied() {
+  List<DecodedRow> takeApplied(Consumer<String> changedKeys) {
     long applied = replica.applied();
     List<DecodedRow> rows = new ArrayList<>();
     while (!inOrder.isEmpty() && inOrder.getFirst().index <= applied) {
       Pending row = inOrder.removeFirst();
       latest.remove(row.key, row);
+      changedKeys.accept(row.key);
       if (row.value != null) {
         rows.add(new DecodedRow(row.id, row.key, row.value));
       }

@@ -2,25 +2,29 @@ package io.kringle.replication.arcs.leader;
 
 import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.StorageReader;
+import io.kringle.replication.Reads;
 import io.kringle.replication.context.Prefetch;
 import io.kringle.replication.context.ReplicationContext;
-import io.kringle.replication.messages.stored.RecordChecksum;
-import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Arc;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Scans all stored rows of a key range in chunks, for the Raft leader's background work, after its
  * election and then periodically. So they find their cleanup work and their deadlines.
+ *
+ * <p>Invariant: a duty gets only current rows. A chunk is read in the background, so the rows that
+ * change meanwhile are left out; the duties hear of those when they are applied.
  */
 public final class Sweeper {
-  private static final int CHUNK_BYTES = 64 * 1024;
+
   private static final Duration BETWEEN_CHUNKS = Duration.ofMillis(10);
   private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
   private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
@@ -34,6 +38,9 @@ public final class Sweeper {
   /** Space counts as low for this much longer, so collection passes the threshold. */
   private static final Duration LOW_SPACE_LINGER = Duration.ofMinutes(1);
 
+  /** A chunk is read again if more rows than this change before it is swept. */
+  private static final int MAX_CHANGED = 65_536;
+
   private final Replica replica;
   private final ReplicationContext node;
   private final Leadership leadership;
@@ -42,6 +49,9 @@ public final class Sweeper {
   private boolean isInFirstPass = true;
   private Timer timer = Timer.NONE;
   private final Prefetch prefetch;
+
+  /** The keys that have changed since the pending chunk was requested; null without one. */
+  private @Nullable Set<String> changed;
 
   /** When the last round ended; empty during a round. */
   private OptionalLong idleSince = OptionalLong.empty();
@@ -70,6 +80,14 @@ public final class Sweeper {
   void end() {
     timer.cancel();
     prefetch.cancel();
+    changed = null;
+  }
+
+  /** Notes that an entry has stored or removed a row. */
+  void changed(String key) {
+    if (changed != null && changed.size() < MAX_CHANGED) {
+      changed.add(key);
+    }
   }
 
   /** Whether records are left that this leader has not seen, and that may have deadlines. */
@@ -99,46 +117,51 @@ public final class Sweeper {
       duties.forEach(LeaderDuty::sweepBegins);
     }
     idleSince = OptionalLong.empty();
-    if (!leadership.mayPropose() || replica.marks().isClosed()) {
+    if (!maySweep()) {
       // Retry soon: expiry and other pending work of the duties depend on the sweep.
       timer = node.world.after(MIN_PAUSE, this::step);
       return;
     }
-    if (!prefetch.isReady(this::dryRun, this::step)) {
-      return;
-    }
-    List<ArcStorage.StoredRecord> chunk = node.storage.scan(replica.range(), cursor, CHUNK_BYTES);
-    sweep(chunk);
-    isInFirstPass &= !chunk.isEmpty();
-    cursor =
-        chunk.isEmpty() ? Optional.empty() : Optional.of(ArcStorage.StoredRecord.lastKey(chunk));
-    if (replica.isLeader()) {
-      idleSince = chunk.isEmpty() ? OptionalLong.of(node.world.now()) : OptionalLong.empty();
-      timer = node.world.after(chunk.isEmpty() ? pause() : BETWEEN_CHUNKS, this::step);
-    }
+    Arc arc = replica.range();
+    Optional<ArcStorage.RecordKey> after = cursor;
+    Set<String> outdated = new HashSet<>();
+    changed = outdated;
+    timer =
+        node.background.submit(
+            (reader, codec) -> SweptChunk.read(reader, codec, arc, after),
+            chunk -> sweep(arc, chunk, outdated));
   }
 
-  private void dryRun(StorageReader reader) {
-    List<ArcStorage.StoredRecord> chunk = reader.scan(replica.range(), cursor, CHUNK_BYTES);
-    duties.forEach(duty -> duty.dryRunSweep(reader, chunk));
+  private boolean maySweep() {
+    return leadership.mayPropose() && !replica.marks().isClosed();
+  }
+
+  private void sweep(Arc arc, SweptChunk chunk, Set<String> outdated) {
+    if (!maySweep() || !arc.equals(replica.range()) || outdated.size() == MAX_CHANGED) {
+      changed = null;
+      step();
+      return;
+    }
+    List<DecodedRow> rows =
+        chunk.rows().stream().filter(row -> !outdated.contains(row.key())).toList();
+    Reads related = reader -> duties.forEach(duty -> duty.dryRunSweep(reader, rows));
+    if (!prefetch.isReady(related, () -> sweep(arc, chunk, outdated))) {
+      return;
+    }
+    changed = null;
+    duties.forEach(duty -> duty.sweep(rows));
+    chunk.damaged().ifPresent(replica::damaged);
+    cursor = chunk.next();
+    isInFirstPass &= cursor.isPresent();
+    if (replica.isLeader()) {
+      idleSince = cursor.isEmpty() ? OptionalLong.of(node.world.now()) : OptionalLong.empty();
+      timer = node.world.after(cursor.isEmpty() ? pause() : BETWEEN_CHUNKS, this::step);
+    }
   }
 
   private Duration pause() {
     long wanted = node.config.sweepInterval().toNanos();
     return Duration.ofNanos(Math.max(MIN_PAUSE.toNanos(), Math.min(wanted, MAX_PAUSE.toNanos())));
-  }
-
-  private void sweep(List<ArcStorage.StoredRecord> chunk) {
-    List<DecodedRow> rows = new ArrayList<>();
-    for (ArcStorage.StoredRecord item : chunk) {
-      Optional<Stored> stored = RecordChecksum.open(node.codec, item.record());
-      if (stored.isEmpty()) {
-        replica.damaged(item.id());
-        return;
-      }
-      rows.add(new DecodedRow(item.id(), item.key(), stored.get()));
-    }
-    duties.forEach(duty -> duty.sweep(rows));
   }
 
   /** Returns for how long data that is no longer needed may stay, given the usual time. */

@@ -2,8 +2,7 @@ package io.kringle.replication.arcs.transfer;
 
 import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.Reads;
-import io.kringle.replication.context.Prefetch;
+import io.kringle.replication.context.BackgroundReads;
 import io.kringle.replication.messages.RepairMessage.AuditReport;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.raft.RecordConsistency;
@@ -21,13 +20,11 @@ import java.util.function.BiConsumer;
  * bit rot, or a bug.
  */
 public final class Audit {
-  private static final int CHUNK_BYTES = 64 * 1024;
-  private static final Duration BETWEEN_CHUNKS = Duration.ofMillis(5);
-
   private final Replica replica;
   private final RecordConsistency consistency;
   private final BiConsumer<Peer, AuditReport> judge;
   private Optional<Reading> reading = Optional.empty();
+  private Duration readingTime = Duration.ZERO;
 
   /** {@code judge} receives the local digests while this node leads. */
   public Audit(
@@ -45,12 +42,17 @@ public final class Audit {
     }
     Reading begun = new Reading(entry.round());
     reading = Optional.of(begun);
-    begun.next();
+    begun.next(Optional.empty());
   }
 
   /** Whether this replica is still reading its records. */
   public boolean isReading() {
     return reading.isPresent();
+  }
+
+  /** Returns how long the last complete reading took. */
+  public Duration readingTime() {
+    return readingTime;
   }
 
   public void end() {
@@ -72,35 +74,42 @@ public final class Audit {
   /** One pass over the records. */
   private final class Reading {
     private final long round;
+    private final long begunAt = replica.node.world.now();
     private final Arc arc = replica.range();
     private final ArcStorage.View view = replica.node.storage.view();
     private final Digests digests = new Digests(arc);
-    private Optional<ArcStorage.RecordKey> cursor = Optional.empty();
-    private Timer timer = Timer.NONE;
-    private final Prefetch prefetch = new Prefetch(replica.node.storage);
+    private Timer job = Timer.NONE;
 
     Reading(long round) {
       this.round = round;
     }
 
-    void next() {
-      // The view shares its blocks with the current records, some of which are newer.
-      if (!prefetch.isReady(Reads.chunk(arc, cursor, 2 * CHUNK_BYTES), this::next)) {
-        return;
-      }
-      List<ArcStorage.StoredRecord> chunk = view.scan(arc, cursor, CHUNK_BYTES);
+    void next(Optional<ArcStorage.RecordKey> after) {
+      job =
+          replica.node.background.submit(
+              view,
+              codec -> hashChunk(after),
+              last -> {
+                if (last.isEmpty()) {
+                  readingTime = Duration.ofNanos(replica.node.world.now() - begunAt);
+                  finished(round, digests.sums());
+                } else {
+                  next(last);
+                }
+              });
+    }
+
+    /** Runs on another thread, which has the digests to itself meanwhile. */
+    private Optional<ArcStorage.RecordKey> hashChunk(Optional<ArcStorage.RecordKey> after) {
+      List<ArcStorage.StoredRecord> chunk = view.scan(arc, after, BackgroundReads.CHUNK_BYTES);
       chunk.forEach(digests::add);
-      if (chunk.isEmpty()) {
-        finished(round, digests.sums());
-      } else {
-        cursor = Optional.of(ArcStorage.StoredRecord.lastKey(chunk));
-        timer = replica.node.world.after(BETWEEN_CHUNKS, this::next);
-      }
+      return chunk.isEmpty()
+          ? Optional.empty()
+          : Optional.of(ArcStorage.StoredRecord.lastKey(chunk));
     }
 
     void close() {
-      timer.cancel();
-      prefetch.cancel();
+      job.cancel();
       view.close();
     }
   }

@@ -1,12 +1,9 @@
 package io.kringle.replication.arcs.transfer;
 
-import io.kringle.replication.ArcStorage;
-import io.kringle.replication.Reads;
-import io.kringle.replication.context.Prefetch;
+import io.kringle.common.Timer;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.Configuration;
-import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.raft.LogApplier;
 import io.kringle.replication.raft.MemberProgress;
@@ -14,10 +11,9 @@ import io.kringle.replication.raft.Replica;
 import io.kringle.replication.raft.SnapshotTransfer;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Event;
-import io.kringle.ring.Id;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Sends a Raft snapshot of a key range to another replica, in chunks of current records. The log
@@ -41,7 +37,8 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
   private final LogApplier applier;
   private final SnapshotTransfers transfers;
   private final MemberProgress progress;
-  private final Prefetch prefetch;
+  private final ChunkWindow window = new ChunkWindow();
+  private Timer reading = Timer.NONE;
   private Stage stage = Stage.WAITING;
 
   /** The snapshot reflects all entries up to this index; set from {@code OFFERED} on. */
@@ -53,17 +50,16 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
   /** The offer as of {@code index}, kept so that a retransmission is identical. */
   private Optional<SnapshotMessage.InstallSnapshot> offer = Optional.empty();
 
-  /** The key of the receiver's last record. */
-  private Optional<String> after = Optional.empty();
+  /** When the offer was last sent, until it is answered. */
+  private OptionalLong offeredAt = OptionalLong.empty();
 
-  private boolean awaiting;
-  private long sentAt;
   private boolean over;
 
   /** For the events of the transfer; retransmissions count. */
   private boolean announced;
 
   private long begunAt;
+  private double begunAtShare;
   private long records;
   private long bytes;
 
@@ -74,7 +70,6 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
     this.applier = applier;
     this.transfers = transfers;
     this.progress = progress;
-    this.prefetch = new Prefetch(node.storage);
     this.arc = replica.range();
   }
 
@@ -87,6 +82,7 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
 
   @Override
   public void repeat() {
+    window.rewind();
     transfers.again(this);
   }
 
@@ -97,7 +93,7 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
       node.world.report(event("snapshot-aborted"));
     }
     over = true;
-    prefetch.cancel();
+    stopReading();
     transfers.end(this);
   }
 
@@ -108,17 +104,44 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
 
   @Override
   public boolean isOffering() {
-    return awaiting && stage == Stage.OFFERED;
+    return offeredAt.isPresent();
   }
 
   @Override
   public boolean isAwaiting() {
-    return awaiting;
+    return awaitedSince().isPresent();
   }
 
   @Override
   public boolean isOverdue() {
-    return awaiting && node.world.now() - sentAt >= REPLY_TIMEOUT;
+    return isAwaiting() && node.world.now() - awaitedSince().orElseThrow() >= REPLY_TIMEOUT;
+  }
+
+  private OptionalLong awaitedSince() {
+    return stage == Stage.SENDING ? window.oldestSentAt() : offeredAt;
+  }
+
+  @Override
+  public Optional<String> describeProgress() {
+    double share = copiedShare();
+    if (stage != Stage.SENDING || share <= begunAtShare) {
+      return Optional.empty();
+    }
+    double leftNanos = (node.world.now() - begunAt) * (1 - share) / (share - begunAtShare);
+    Duration left = Duration.ofNanos((long) leftNanos).plusSeconds(1);
+    String time = left.toMinutes() < 2 ? left.toSeconds() + " s" : left.toMinutes() + " min";
+    return Optional.of((int) (100 * share) + " % copied, about " + time + " left");
+  }
+
+  /** Ids are hashes, so the share of the range estimates that of the data. */
+  private double copiedShare() {
+    long length = arc.isCircle() ? -1 : arc.to().minus(arc.from()).high();
+    long copied =
+        window
+            .acknowledged()
+            .map(key -> StorageKeys.of(key).id().minus(arc.from()).high())
+            .orElse(0L);
+    return Math.min(1, (double) (copied >>> 1) / Math.max(1, length >>> 1));
   }
 
   @Override
@@ -137,38 +160,57 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
 
   @Override
   public int proceed() {
-    if (over || (stage == Stage.SENDING && !isChunkInMemory())) {
+    if (over) {
       return 0;
     }
-    awaiting = true;
-    sentAt = node.world.now();
-    progress.sending(sentAt);
     if (stage == Stage.SENDING) {
-      return sendChunk();
+      int sent = window.canSend() ? send(window.send(node.world.now())) : 0;
+      readAhead();
+      if (window.canSend()) {
+        begin();
+      }
+      return sent;
     }
     if (stage == Stage.WAITING) {
       offer(false);
     }
+    offeredAt = OptionalLong.of(node.world.now());
+    progress.sending(node.world.now());
     offer.ifPresent(message -> node.send(progress.peer(), message));
     return 0;
   }
 
-  private boolean isChunkInMemory() {
-    Reads chunk = Reads.chunk(arc, after.map(StorageKeys::of), node.config.transfer().chunkBytes());
-    return prefetch.isReady(chunk, this::loaded);
+  private void readAhead() {
+    if (reading != Timer.NONE || !window.wantsMore()) {
+      return;
+    }
+    Arc range = arc;
+    Optional<String> after = window.end();
+    int chunkBytes = node.config.transfer().chunkBytes();
+    reading =
+        node.background.submit(
+            (reader, codec) -> ChunkWindow.read(reader, range, after, chunkBytes),
+            chunks -> {
+              reading = Timer.NONE;
+              // After a split, the rows of the other half may have been dropped before the read.
+              if (range.equals(replica.range())) {
+                window.add(chunks);
+                begin();
+              } else {
+                replica.touch();
+              }
+            });
   }
 
-  private void loaded() {
-    if (awaiting) {
-      repeat();
-    } else {
-      begin();
-    }
+  private void stopReading() {
+    reading.cancel();
+    reading = Timer.NONE;
   }
 
   /** Prepares an offer of the current records. */
   private void offer(boolean restart) {
     stage = Stage.OFFERED;
+    stopReading();
     pin(replica.applied());
     Configuration configuration = replica.configurations.applied();
     offer =
@@ -203,18 +245,21 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
       completed();
       return true;
     }
-    if (reply.complete() || (same && stage == Stage.SENDING && reply.cursor().equals(after))) {
+    if (reply.complete()
+        || (same && stage == Stage.SENDING && reply.cursor().equals(window.acknowledged()))) {
       return false;
     }
     if (same) {
-      resumeAt(reply.cursor());
+      if (stage != Stage.SENDING || !window.acknowledge(reply.cursor(), node.world.now())) {
+        resumeAt(reply.cursor());
+      }
     } else if (isWithinReach(reply)) {
       pin(reply.index());
       resumeAt(reply.cursor());
     } else if (!over) {
       offer(true);
     }
-    awaiting = false;
+    offeredAt = OptionalLong.empty();
     begin();
     return false;
   }
@@ -239,12 +284,14 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
     if (cursor.isEmpty()) {
       node.counters.snapshots++;
     }
+    stopReading();
+    window.restartAt(cursor);
     if (!announced) {
       announced = true;
       begunAt = node.world.now();
+      begunAtShare = copiedShare();
       node.world.report(event("snapshot-sending"));
     }
-    after = cursor;
     offer = Optional.empty();
     stage = Stage.SENDING;
   }
@@ -266,19 +313,16 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
         && replica.range().to().equals(reply.to());
   }
 
-  private int sendChunk() {
-    List<ArcStorage.StoredRecord> chunk =
-        node.storage.scan(arc, after.map(StorageKeys::of), node.config.transfer().chunkBytes());
-    Optional<Id> bad = RecordChecksum.firstCorrupt(chunk);
-    if (bad.isPresent()) {
+  private int send(ChunkWindow.Chunk chunk) {
+    progress.sending(node.world.now());
+    if (chunk.damaged().isPresent()) {
       // The record is repaired while another member leads.
-      node.world.after(Duration.ZERO, () -> replica.damaged(bad.get()));
+      node.world.after(Duration.ZERO, () -> replica.damaged(chunk.damaged().get()));
       return 0;
     }
-    int size = chunk.stream().mapToInt(each -> each.key().length() + each.record().size()).sum();
-    node.counters.sent += chunk.size();
-    records += chunk.size();
-    bytes += size;
+    node.counters.sent += chunk.rows().size();
+    records += chunk.rows().size();
+    bytes += chunk.bytes();
     node.send(
         progress.peer(),
         new SnapshotMessage.Chunk(
@@ -287,10 +331,10 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
             replica.term(),
             index,
             indexTerm,
-            after,
-            SnapshotMessage.Item.of(chunk),
-            replica.isLastChunk(arc, chunk),
+            chunk.after(),
+            chunk.rows(),
+            chunk.isLast(),
             Math.max(replica.applied(), replica.copied())));
-    return size;
+    return chunk.bytes();
   }
 }

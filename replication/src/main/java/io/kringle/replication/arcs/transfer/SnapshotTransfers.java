@@ -21,6 +21,9 @@ public final class SnapshotTransfers {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final double NANOS = 1e9;
 
+  /** A timer that is late by up to this much does not lower the rate. */
+  private static final long TIMER_SLACK = Duration.ofMillis(5).toNanos();
+
   private final World world;
   private final ReplicationConfig.Transfer limits;
 
@@ -144,14 +147,16 @@ public final class SnapshotTransfers {
   }
 
   private void turn() {
-    Sender next = ready.poll();
+    // A sender that asks for its next turn within this one sets the alarm before its pause is
+    // known.
+    Sender next = world.now() - freeAt < 0 ? null : ready.poll();
     if (next != null) {
       Slot slot = slots.get(next);
       if (slot != null && !slot.repeats) {
         slot.usedAt = world.now();
       }
       long pause = (long) (next.proceed() * NANOS / limits.bytesPerSecond());
-      freeAt = Math.max(freeAt, world.now()) + pause;
+      freeAt = Math.max(freeAt, world.now() - TIMER_SLACK) + pause;
     }
     if (!ready.isEmpty()) {
       schedule();

@@ -32,7 +32,7 @@ public final class EntryWriter {
       batch.putRecord(row.id(), row.key(), row.value());
     }
     if (row.has(RowChange.INDEXED)) {
-      batch.putKey(row.key());
+      batch.putKey(row.key(), row.indexedUntil());
     } else if (row.has(RowChange.UNINDEXED)) {
       batch.removeKey(row.key());
     }

@@ -36,4 +36,14 @@ public record LargeRecord(StoredState state, long valueRow, long stagedRow) impl
   public boolean isInKeyIndex() {
     return state.isInKeyIndex();
   }
+
+  @Override
+  public long indexedUntil() {
+    return state.indexedUntil();
+  }
+
+  @Override
+  public boolean needsSweep() {
+    return state.needsSweep();
+  }
 }

@@ -8,9 +8,10 @@ import io.kringle.ring.Id;
  *
  * @param value in its stored form, with the checksum; empty to remove the row
  * @param flags what a replica must know of the change, without reading the row before or after it
+ * @param indexedUntil with {@link #INDEXED}, the row's {@link Stored#indexedUntil}
  */
-public record RowChange(Id id, String key, Bytes value, int flags) {
-  /** The key enters the key index. */
+public record RowChange(Id id, String key, Bytes value, int flags, long indexedUntil) {
+  /** The key enters the key index, or its entry there changes. */
   public static final int INDEXED = 1;
 
   /** The key leaves the key index. */

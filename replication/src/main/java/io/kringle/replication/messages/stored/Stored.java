@@ -20,12 +20,28 @@ public sealed interface Stored extends Message
         Stored.Value,
         Stored.WriteReceipt,
         Stored.CollectionItem {
+  /** A result of {@link #indexedUntil} that lies before any time. */
+  long UNCERTAIN = -1;
+
   /** Returns the log index of the last change. */
   long index();
 
   /** Whether the sorted index of a node's keys lists the key of this value. */
   default boolean isInKeyIndex() {
     return false;
+  }
+
+  /**
+   * Returns the arc's time until which the key index vouches for a value: 0 for ever, and {@link
+   * #UNCERTAIN} if only the record can tell.
+   */
+  default long indexedUntil() {
+    return UNCERTAIN;
+  }
+
+  /** Whether the row may have a deadline, or become obsolete by itself. */
+  default boolean needsSweep() {
+    return !(this instanceof Value || this instanceof LedgerItems);
   }
 
   /** An item of an item collection. */

@@ -149,6 +149,24 @@ public record StoredState(
     return isIndexed() || hasAlarm();
   }
 
+  /** A transaction that replaces one permanent value by another does not concern the index. */
+  @Override
+  public long indexedUntil() {
+    boolean mayVanish =
+        intent.isPresent()
+            && intent
+                .get()
+                .write()
+                .filter(staged -> staged.value().isPresent() && staged.timeToLive().isEmpty())
+                .isEmpty();
+    return value.isEmpty() || mayVanish ? UNCERTAIN : expires;
+  }
+
+  @Override
+  public boolean needsSweep() {
+    return value.isEmpty() || expires != NEVER || intent.isPresent() || hasAlarm();
+  }
+
   /** Returns the size of the attachment. */
   public int attachedBytes() {
     return attachment.isEmpty() ? 0 : attachment.get().data().size();

@@ -1,6 +1,5 @@
 package io.kringle.replication.service.collections;
 
-import io.kringle.replication.ArcStorage;
 import io.kringle.replication.LenientRequest;
 import io.kringle.replication.Reads;
 import io.kringle.replication.StorageReader;
@@ -120,10 +119,10 @@ final class CollectionLeader implements LeaderDuty {
   }
 
   @Override
-  public void dryRunSweep(StorageReader reader, List<ArcStorage.StoredRecord> rows) {
+  public void dryRunSweep(StorageReader reader, List<DecodedRow> rows) {
     rows.stream()
         .filter(row -> StorageKeys.keyOnCollection(row.key()).isPresent())
-        .map(ArcStorage.StoredRecord::id)
+        .map(DecodedRow::id)
         .distinct()
         .forEach(id -> collections.dryRun(reader, id, Optional.empty(), Optional.empty()));
   }

@@ -1,7 +1,13 @@
 package io.kringle.sim.fleet;
 
+import io.kringle.codec.KryoCodec;
+import io.kringle.node.Schemas;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.messages.stored.Stored;
+import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
@@ -13,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Checks the availability and the consistency of the replicas of all nodes in a simulation. */
@@ -21,6 +28,24 @@ public record ReplicaChecker(Fleet ring, SimulatedNetwork network) {
   private record Replica(Peer at, SimulatedMachine node, ArcStatus status) {
     List<ArcStorage.StoredRecord> records() {
       return node.storage().scan(status.arc(), Optional.empty(), Integer.MAX_VALUE);
+    }
+
+    /** Returns a key whose entry in the key index does not match its record. */
+    Optional<String> misindexed(Codec codec) {
+      Map<String, Long> index = new TreeMap<>();
+      node.storage().index("", "", (key, until) -> index.put(key, until) == null);
+      for (ArcStorage.StoredRecord row : records()) {
+        Optional<Long> entry = Optional.ofNullable(index.remove(row.key()));
+        Optional<Stored> stored = RecordChecksum.open(codec, row.record());
+        if (stored.isPresent()
+            && !stored.filter(Stored::isInKeyIndex).map(Stored::indexedUntil).equals(entry)) {
+          return Optional.of(row.key());
+        }
+      }
+      boolean isMarkedStale = index.keySet().stream().anyMatch(StorageKeys::isReserved);
+      return index.keySet().stream()
+          .filter(key -> !isMarkedStale && status.arc().contains(Id.ofKey(key)))
+          .findFirst();
     }
 
     boolean isLeading() {
@@ -109,7 +134,20 @@ public record ReplicaChecker(Fleet ring, SimulatedNetwork network) {
     return gapOrOverlap(leading)
         .or(() -> leading.stream().flatMap(one -> unequal(one, all).stream()).findFirst())
         .or(() -> stray(all, leading))
+        .or(() -> wrongIndex(all))
         .or(() -> leading.stream().flatMap(one -> crowded(one).stream()).findFirst());
+  }
+
+  private static Optional<String> wrongIndex(List<Replica> all) {
+    Codec codec = new KryoCodec(Schemas.all());
+    return all.stream()
+        .flatMap(
+            one ->
+                one
+                    .misindexed(codec)
+                    .map(key -> "the key index of %s is wrong about '%s'".formatted(one.at(), key))
+                    .stream())
+        .findFirst();
   }
 
   private static Optional<String> crowded(Replica leader) {

@@ -82,11 +82,15 @@ final class SimulatedCache {
     return CacheProbe.misses(reads, cached, max);
   }
 
-  void load(List<Reads> misses, Runnable loaded) {
+  Duration drawLoadTime() {
     long max = random.nextInt(RARE) == 0 ? SLOW_LOAD_NANOS : USUAL_LOAD_NANOS;
+    return Duration.ofNanos(1 + random.nextLong(max));
+  }
+
+  void load(List<Reads> misses, Runnable loaded) {
     boolean isEvicted = random.nextInt(RARE) == 0;
     world.after(
-        Duration.ofNanos(1 + random.nextLong(max)),
+        drawLoadTime(),
         () -> {
           if (!isEvicted) {
             misses.forEach(read -> read.from(loading));

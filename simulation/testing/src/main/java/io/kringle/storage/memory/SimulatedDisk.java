@@ -6,11 +6,15 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ArcStorage.RecordKey;
+import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.replication.Integrity;
 import io.kringle.replication.Reads;
 import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.WritePressure;
+import io.kringle.ring.Arc;
 import io.kringle.ring.World;
 import io.kringle.storage.table.Change;
 import io.kringle.storage.table.ChangeBatch;
@@ -19,6 +23,7 @@ import io.kringle.storage.table.Keys;
 import io.kringle.storage.table.Row;
 import io.kringle.storage.table.Span;
 import io.kringle.storage.table.Table;
+import io.kringle.storage.table.TableReader;
 import io.kringle.storage.table.TableStorage;
 import io.kringle.storage.table.WriteLatency;
 import java.time.Duration;
@@ -32,6 +37,7 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -558,7 +564,49 @@ public final class SimulatedDisk {
 
     @Override
     public View view() {
-      return tables.viewOfRecords();
+      View copy = tables.viewOfRecords();
+      return new View() {
+        @Override
+        public List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes) {
+          return copy.scan(arc, after, maxBytes);
+        }
+
+        @Override
+        public <T> void read(Supplier<T> job, Consumer<T> done) {
+          deliver(job.get(), done);
+        }
+
+        @Override
+        public void close() {}
+      };
+    }
+
+    @Override
+    public <T> void read(Function<StorageReader, T> job, Consumer<T> done) {
+      TableReader uncached =
+          new TableReader() {
+            @Override
+            protected Optional<Bytes> get(Table table, Bytes key) {
+              return tables.get(table, key);
+            }
+
+            @Override
+            protected void visit(Table table, Span span, Predicate<Row> visitor) {
+              tables.visit(table, span, visitor);
+            }
+          };
+      deliver(job.apply(uncached), done);
+    }
+
+    /** As from another thread, a result may be outdated when it arrives. */
+    private <T> void deliver(T result, Consumer<T> done) {
+      world.after(
+          cache.map(SimulatedCache::drawLoadTime).orElse(QUICK),
+          () -> {
+            if (!closed) {
+              done.accept(result);
+            }
+          });
     }
 
     @Override

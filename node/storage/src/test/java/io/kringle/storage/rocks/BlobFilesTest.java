@@ -1,0 +1,110 @@
+package io.kringle.storage.rocks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.Durability;
+import io.kringle.common.Bytes;
+import io.kringle.replication.ArcStorage;
+import io.kringle.ring.Id;
+import io.kringle.storage.StorageOptions;
+import io.kringle.storage.table.Table;
+import io.kringle.testkit.Await;
+import io.kringle.testkit.StepQueue;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.RocksDBException;
+
+/** Large rows are written once, and their space returns after a delete. */
+@Tag("integration")
+final class BlobFilesTest {
+  private static final int ROWS = 40_000;
+  private static final int ROW_BYTES = 1_000;
+  private static final int MEMTABLE_BYTES = 2 << 20;
+  private static final long AN_HOUR = Duration.ofHours(1).toNanos();
+
+  @TempDir Path directory;
+  private RocksStorage storage;
+
+  @BeforeEach
+  void fill() throws IOException, RocksDBException {
+    RocksMemory small = new RocksMemory(MEMTABLE_BYTES, MEMTABLE_BYTES);
+    storage =
+        RocksStorage.open(
+            directory, new StorageOptions(Durability.OS, 0, 0, List.of(small), new StepQueue()));
+    write(1, BlobFilesTest::value);
+    storage.tables().flush();
+  }
+
+  @AfterEach
+  void close() {
+    storage.close();
+  }
+
+  private static Bytes value(int row) {
+    byte[] bytes = new byte[ROW_BYTES];
+    new SplittableRandom(row).nextBytes(bytes);
+    return Bytes.of(bytes);
+  }
+
+  private void write(int stride, IntFunction<Bytes> values) {
+    for (int from = 0; from < ROWS; from += 1_000) {
+      ArcStorage.Batch batch = storage.batch();
+      for (int row = from; row < from + 1_000; row += stride) {
+        batch.putRecord(Id.ofKey("k" + row), "k" + row, values.apply(row));
+      }
+      storage.commitReplayable(batch, written -> {});
+      storage.commit(storage.batch(), durable -> {});
+    }
+  }
+
+  private void deleteHalfAndAwaitSpace(RocksReclaimer reclaimer, boolean isLow) {
+    write(2, row -> Bytes.utf8("tombstone"));
+    Await.await()
+        .until(
+            () -> {
+              reclaimer.check(isLow, System.nanoTime() + AN_HOUR);
+              return storage.tables().blobFiles().bytes() < 0.6 * ROWS * ROW_BYTES;
+            });
+    for (int row = 1; row < ROWS; row += 2) {
+      assertThat(storage.record(Id.ofKey("k" + row), "k" + row)).contains(value(row));
+    }
+  }
+
+  @Test
+  void compactionRewritesNoLargeRow() throws RocksDBException {
+    String[] before = blobFiles();
+    try (CompactRangeOptions all = new CompactRangeOptions()) {
+      storage.tables().compact(Table.RECORDS, all);
+    }
+
+    assertThat(storage.tables().blobFiles().bytes()).isGreaterThan((long) ROWS * ROW_BYTES);
+    assertThat(blobFiles()).containsExactlyInAnyOrder(before);
+  }
+
+  private String[] blobFiles() {
+    return directory.toFile().list((parent, name) -> name.endsWith(".blob"));
+  }
+
+  @Test
+  void idleStorageFreesSpaceOfDeletedRows() {
+    deleteHalfAndAwaitSpace(storage.reclaimer(), false);
+  }
+
+  @Test
+  void fullDiskFreesSpaceInSeveralPasses() {
+    try (RocksReclaimer cramped =
+        new RocksReclaimer(storage.tables(), () -> 30 << 20, 0, MEMTABLE_BYTES)) {
+      deleteHalfAndAwaitSpace(cramped, true);
+    }
+  }
+}

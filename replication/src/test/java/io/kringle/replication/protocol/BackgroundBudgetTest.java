@@ -1,0 +1,63 @@
+package io.kringle.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.replication.messages.RepairMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The long reads of a node share one budget. */
+class BackgroundBudgetTest {
+  private final Cluster cluster = new Cluster(1);
+
+  private void grow(Duration timeOfRead) {
+    cluster.grow(3);
+    assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
+    cluster.run(Duration.ofSeconds(10));
+    cluster.live().forEach(node -> node.disk.cache.backgroundTime = timeOfRead);
+  }
+
+  @Test
+  void activitiesTakeTurnsInHalfOfTheTime() {
+    grow(Duration.ofMillis(10));
+    List<String> turns = new ArrayList<>();
+    repeat("first", turns);
+    repeat("second", turns);
+    cluster.run(Duration.ofSeconds(1));
+
+    assertThat(turns).hasSize(50).startsWith("first", "second", "first", "second");
+  }
+
+  private void repeat(String name, List<String> turns) {
+    cluster
+        .node(0)
+        .replication
+        .node
+        .background
+        .submit(
+            (reader, codec) -> name,
+            result -> {
+              turns.add(result);
+              repeat(name, turns);
+            });
+  }
+
+  @Test
+  void longAuditsAreRare() {
+    grow(Duration.ofMinutes(1));
+    Set<Long> rounds = new HashSet<>();
+    cluster.tap =
+        message -> {
+          if (message instanceof RepairMessage.AuditReport report) {
+            rounds.add(report.round());
+          }
+        };
+    cluster.run(Duration.ofHours(1));
+
+    assertThat(rounds).hasSameSizeAs(cluster.leaders());
+  }
+}
