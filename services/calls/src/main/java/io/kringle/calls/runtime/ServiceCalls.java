@@ -125,7 +125,7 @@ final class ServiceCalls {
     /** The sum of the pauses in which the call has waited for a host. */
     private Duration waited = Duration.ZERO;
 
-    /** Whether a next owner was lost after it may have received the request. */
+    /** Whether an owner was lost after it may have received the request. */
     private boolean isPossiblyHandled;
 
     /** Whether a host was lost after it may have received the request. */
@@ -224,7 +224,24 @@ final class ServiceCalls {
 
     private void askOwner(Optional<Peer> owner, Duration left) {
       addressee = owner.map(bootIds::of).orElse(BootIds.UNKNOWN);
-      send(Optional.empty(), left, false, this::ownerAnswered);
+      long askedAt = nanos.getAsLong();
+      send(
+          Optional.empty(),
+          left,
+          false,
+          result -> {
+            if (reply(result) instanceof NoHost || reply(result) instanceof ServiceStopping) {
+              isPossiblyHandled |= mayBeRerouted(owner, askedAt);
+            }
+            ownerAnswered(result);
+          });
+    }
+
+    /** The router resends a request to the next owner, which cannot speak for the one before. */
+    private boolean mayBeRerouted(Optional<Peer> owner, long askedAt) {
+      boolean isResent = nanos.getAsLong() - askedAt >= AskOptions.DEFAULT.tryTimeout().toNanos();
+      return owner.filter(first -> stack.ring().isFailed(first.id())).isPresent()
+          || (isResent && (owner.isEmpty() || !owner.equals(nearOwner())));
     }
 
     /** Sends one attempt, to a node or else to the owner of the key. */

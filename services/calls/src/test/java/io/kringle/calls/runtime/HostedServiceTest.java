@@ -377,4 +377,18 @@ final class HostedServiceTest {
     assertThat(Set.copyOf(placement(0))).hasSizeGreaterThan(KEYS * 9 / 10);
     assertThat(get(ring.node(0).members().hosts()).get(0).count()).isEqualTo(1_000);
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void outcomeIsUnknownIfOnlyHostFreezesTogetherWithOwner(boolean isCallerAClient) {
+    int caller = isCallerAClient ? addClient() : 0;
+    host(1, 2_000, plain -> plain);
+    List<KringleFuture<Integer>> calls = callAll(caller);
+    ring.run(Duration.ofSeconds(1));
+    assertThat(handled).hasSize(KEYS);
+
+    ring.pause(1, Duration.ofSeconds(20));
+
+    calls.forEach(call -> assertFails(Kind.OUTCOME_UNKNOWN, call));
+  }
 }
