@@ -7,6 +7,7 @@ import io.kringle.RetryAfterException;
 import io.kringle.ServiceException;
 import io.kringle.TaskOptions;
 import io.kringle.UnfinishedException;
+import io.kringle.common.Ranges;
 import io.kringle.http.model.Utf8;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Parameters;
@@ -34,6 +35,8 @@ public record ItemReport(
     boolean isReturned,
     boolean isCumulative,
     byte[] body) {
+
+  private static final int MAX_REASON_LENGTH = 16 << 10;
 
   /** Rejects contradictions with 400. */
   public ItemReport {
@@ -97,7 +100,10 @@ public record ItemReport(
     } else if (!isFailed) {
       return Optional.empty();
     }
-    String reason = Utf8.decode(body).orElse("the worker connected over HTTP reported a failure");
+    String reason =
+        Utf8.decode(body)
+            .map(text -> Ranges.cut(text, MAX_REASON_LENGTH))
+            .orElse("the worker connected over HTTP reported a failure");
     if (retryAfter.isPresent()) {
       return Optional.of(new RetryAfterException(reason, retryAfter.get()));
     }

@@ -17,6 +17,7 @@ import io.kringle.http.route.StreamSlots;
 import io.kringle.http.server.Response;
 import io.kringle.http.stream.EventQueue;
 import io.kringle.http.stream.EventStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,8 @@ public final class OpenStream {
       new EndedJson("the node has no memory for the events that the client has not read", true);
 
   private static final int MAX_REPORTS = 4_096;
+  private static final String UNREAD_REASON =
+      "the client reported a failure with too long a reason";
 
   final String id;
   private final Request opening;
@@ -127,7 +130,17 @@ public final class OpenStream {
         yield Response.of(204);
       }
       case REPORT_TOO_LARGE -> {
-        assignee.tooLarge(Parameters.number("the item number", request.item(), 1));
+        ItemReport report =
+            checked(
+                ItemReport.of(
+                    request.item(),
+                    Parameters.parse(request.uri()),
+                    UNREAD_REASON.getBytes(StandardCharsets.UTF_8)));
+        if (report.isFailed()) {
+          apply(report);
+        } else {
+          assignee.tooLarge(report.number());
+        }
         yield Response.of(204);
       }
       case REPORT_ALL -> applyAll(RequestJson.parse(request.body(), WorkJson.ItemResults.class));
@@ -149,15 +162,23 @@ public final class OpenStream {
 
   private ItemReport checked(ItemReport report) {
     assignee.check(report);
-    int max =
-        report.error().isPresent() ? ServiceException.MAX_BODY_BYTES : assignee.maxResultBytes();
-    if (report.body().length > max) {
-      throw new ProblemException(413, "the result exceeds the maximum of " + max + " bytes");
-    }
     return report;
   }
 
+  /** A failure counts however long its reason is, which is cut. */
+  private void checkSize(ItemReport report) {
+    int max =
+        report.error().isPresent() ? ServiceException.MAX_BODY_BYTES : assignee.maxResultBytes();
+    if (report.body().length > max && !report.isFailed()) {
+      if (report.error().isEmpty()) {
+        assignee.tooLarge(report.number());
+      }
+      throw new ProblemException(413, "the result exceeds the maximum of " + max + " bytes");
+    }
+  }
+
   private void apply(ItemReport report) {
+    checkSize(report);
     if (report.isReturned()) {
       // The client gets no more items, or it would receive this one again forever.
       assignee.retire(EndedJson.CLOSED);

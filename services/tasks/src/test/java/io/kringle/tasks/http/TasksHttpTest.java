@@ -104,6 +104,16 @@ final class TasksHttpTest extends GatewayFixture {
   }
 
   @Test
+  void finalFailureCountsDespiteLongReason() throws IOException {
+    String task = add("verbose/tasks");
+    try (StreamWorker worker = new StreamWorker(node, "/v1/queues/verbose/work")) {
+      assertThat(worker.answer(worker.next(), "?failed&no-retry", "x".repeat(70_000)))
+          .isEqualTo(204);
+    }
+    assertThat(await(task, "dead").path("reason").asText()).contains("xxx");
+  }
+
+  @Test
   void aWorkerDecidesOnTheRetry() throws IOException {
     String task = add("decided/tasks?retry-delay=1h");
     try (StreamWorker worker = new StreamWorker(node, "/v1/queues/decided/work")) {
