@@ -54,11 +54,13 @@ final class TaskDispatcher {
   private final PartitionState partition;
   private final Map<Long, Worker> workers = new LinkedHashMap<>();
 
+  private long tickedAt;
   private long heldTokens;
   private long allPromisedBytes;
 
   TaskDispatcher(PartitionState partition) {
     this.partition = partition;
+    this.tickedAt = partition.context.now();
 
     for (PartitionState.Running attempt : partition.attempts.values()) {
       // A worker of the previous leader is not new.
@@ -72,6 +74,9 @@ final class TaskDispatcher {
     final long session;
     long firstSeen = partition.context.now();
     long lastSeen;
+
+    /** Since when it could have polled. The time in which its poll is held does not count. */
+    long silentSince;
 
     /** Whether it has {@linkplain HandlerProgress stalled}, and gets tasks only if all have. */
     boolean isAvoided;
@@ -171,6 +176,7 @@ final class TaskDispatcher {
   private Worker worker(Id node, long session) {
     Worker worker = workers.computeIfAbsent(session, none -> new Worker(node, session));
     worker.lastSeen = partition.context.now();
+    worker.silentSince = worker.lastSeen;
     return worker;
   }
 
@@ -209,6 +215,9 @@ final class TaskDispatcher {
 
   /** A poll whose tasks are not committed yet gets no response, so the worker sends it again. */
   private void expire(Worker worker) {
+    if (worker.heldTokens() > 0) {
+      worker.silentSince = partition.context.now();
+    }
     if (worker.promised == 0) {
       reply(worker, List.of());
     } else {
@@ -439,6 +448,12 @@ final class TaskDispatcher {
   /** Returns the attempts of workers that are gone. */
   List<PartitionState.Running> tick() {
     long now = partition.context.now();
+    long gap = now - tickedAt;
+    tickedAt = now;
+    if (gap > BUSY_POLL_TIMEOUT.toNanos()) {
+      // This node was paused, so the polls of that time are still unread.
+      workers.values().forEach(each -> each.silentSince += Math.min(gap, now - each.silentSince));
+    }
     Set<Long> silent = new HashSet<>();
 
     Map<Id, Worker> latest = new HashMap<>();
@@ -468,7 +483,7 @@ final class TaskDispatcher {
   }
 
   private boolean isGone(Worker worker, Worker latestOfNode, long now) {
-    return now - worker.lastSeen > partition.config.workerLease().toNanos()
+    return now - worker.silentSince > partition.config.workerLease().toNanos()
         || worker.isBefore(latestOfNode);
   }
 
