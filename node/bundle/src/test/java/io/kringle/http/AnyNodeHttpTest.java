@@ -173,6 +173,11 @@ final class AnyNodeHttpTest {
     assertThat(once("other", "POST /v1/leases/cron?ttl=1m", "").statusCode()).isEqualTo(409);
     assertThat(once("k", "POST /v1/leases/cron?ttl=1m&holder=eve", "").statusCode()).isEqualTo(400);
     thrice(204, "r", "DELETE /v1/leases/cron/" + token, "");
+
+    assertThat(once("k", "POST /v1/leases/cron?ttl=1m", "").statusCode())
+        .as("a late copy")
+        .isEqualTo(409);
+    assertThat(once("next", "POST /v1/leases/cron?ttl=1m", "").statusCode()).isEqualTo(201);
   }
 
   @Test

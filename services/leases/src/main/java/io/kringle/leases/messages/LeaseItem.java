@@ -229,4 +229,12 @@ public sealed interface LeaseItem extends Message {
       return token >> COUNT_BITS == last >> COUNT_BITS;
     }
   }
+
+  /**
+   * States that the lease of a request with an idempotency key was released. Its key lies outside
+   * {@link #PREFIX}, so the leader does not keep it in memory.
+   *
+   * @param expires when the leader may forget it
+   */
+  record Released(long expires) implements Message {}
 }

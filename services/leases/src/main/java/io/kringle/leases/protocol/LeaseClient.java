@@ -159,7 +159,13 @@ public final class LeaseClient {
 
   private void onFailure(LocalLease lease, Failure failure) {
     switch (failure.kind()) {
-      case NOT_HELD -> requeue(lease);
+      case NOT_HELD -> {
+        if (lease.spec.key().isPresent()) {
+          giveUp(lease, Result.failed(failure));
+        } else {
+          requeue(lease);
+        }
+      }
       case OUTCOME_UNKNOWN -> {
         lease.isInDoubt = true;
         giveUp(lease, Result.failed(Failure.Kind.UNAVAILABLE, failure.message()));

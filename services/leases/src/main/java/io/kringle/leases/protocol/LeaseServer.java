@@ -66,7 +66,7 @@ final class LeaseServer {
                 (shard, query) -> shard.listings().resources(query))
             .query(LeaseMessage.ListSlots.class, (shard, query) -> shard.listings().slots(query))
             .prefetch(
-                context -> context.items().prefetchAll(LeaseItem.PREFIX), (request, items) -> {})
+                context -> context.items().prefetchAll(LeaseItem.PREFIX), ReleasedKeys::prefetch)
             .prefetchOthers(this::prefetchOthers)
             .sharded(LeaseShards.ALL, "the lease table", LeaseServer::hasClocks)
             .keepOnDelete(LeaseServer::nextEpoch)

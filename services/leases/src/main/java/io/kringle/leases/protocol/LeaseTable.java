@@ -22,6 +22,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -171,11 +172,13 @@ final class LeaseTable {
   }
 
   /** Proposes the edits as one change with a response. If that is rejected, rolls them back. */
-  <R extends Message> Result<R> commit(R response, boolean addsData) {
+  <R extends Message> Result<R> commit(
+      R response, boolean addsData, Consumer<CollectionView.WriteBatch> others) {
     if (undo.isEmpty()) {
       return Result.ok(response);
     }
     CollectionView.WriteBatch batch = view.batch();
+    others.accept(batch);
     for (String key : undo.keySet()) {
       Optional.ofNullable(items.get(key))
           .ifPresentOrElse(item -> batch.put(key, item), () -> batch.remove(key));

@@ -25,7 +25,10 @@ import io.kringle.leases.messages.LeaseMessage.Revoke;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTokens;
 import io.kringle.leases.messages.LeaseMessage.Withdraw;
+import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
 import io.kringle.ring.Id;
@@ -57,6 +60,7 @@ final class ShardLeader implements ServiceState {
   private final Alarm sweep;
   private final LeaseTable table;
   private final LeaseExpiry expiry;
+  private final ReleasedKeys released;
   private final long recoveryEnd;
 
   /** The leases that the uncommitted edits grant. */
@@ -65,6 +69,7 @@ final class ShardLeader implements ServiceState {
   ShardLeader(ServiceContext context, Duration recoveryDelay, LeaseServer server) {
     this.context = context;
     this.server = server;
+    released = new ReleasedKeys(context);
     sweep = new Alarm(context, this::expire);
     table = new LeaseTable(context.items(), context.tokens(), context.term().recoveries());
     expiry = new LeaseExpiry(context, table, server.knownSilences(context.id()));
@@ -109,6 +114,11 @@ final class ShardLeader implements ServiceState {
         request.key().flatMap(key -> line.withKey(key).filter(table::isRenewable).findFirst());
     if (earlier.isPresent()) {
       return takeOver(earlier.get(), request);
+    }
+    if (released.contains(request)) {
+      return Result.failed(
+          Failure.Kind.NOT_HELD,
+          "the lease of this idempotency key was released; acquire it with a new key");
     }
     if (line.kind == Kind.POOL && line.resources.isEmpty()) {
       return Result.failed(
@@ -245,7 +255,7 @@ final class ShardLeader implements ServiceState {
 
   private Result<Applied> release(StoredLease lease) {
     remove(lease);
-    return commit();
+    return commit(new Applied(), false, batch -> released.add(lease.request(), batch));
   }
 
   Result<Applied> revoke(Revoke request) {
@@ -338,9 +348,14 @@ final class ShardLeader implements ServiceState {
 
   /** Proposes the edits, and returns the response unless they are rejected. */
   private <R extends Message> Result<R> commit(R response, boolean addsData) {
+    return commit(response, addsData, batch -> {});
+  }
+
+  private <R extends Message> Result<R> commit(
+      R response, boolean addsData, Consumer<CollectionView.WriteBatch> others) {
     List<StoredLease> committing = List.copyOf(granted);
     granted.clear();
-    Result<R> result = table.commit(response, addsData);
+    Result<R> result = table.commit(response, addsData, others);
     if (result.isOk() && !committing.isEmpty()) {
       table.whenCommitted(() -> committing.forEach(server::granted));
     }
@@ -405,6 +420,16 @@ final class ShardLeader implements ServiceState {
     return ("key range %016x was recovered by force, and grants no lease for another %s"
             + " (leases.recovery-delay)")
         .formatted(context.term().arc(), DurationText.of(Duration.ofSeconds(seconds)));
+  }
+
+  @Override
+  public void prefetch(LeaderRequest<?> request, ItemPrefetcher items) {
+    ReleasedKeys.prefetch(request, items);
+  }
+
+  @Override
+  public void sweep() {
+    released.sweep();
   }
 
   @Override
