@@ -173,7 +173,11 @@ final class FieldCheck {
   private boolean isCachedHashCode(Field field) {
     return List.of(int.class, Integer.class, boolean.class).contains(field.getType())
         && field.getName().toLowerCase(Locale.ROOT).contains("hash")
-        && Fields.hasEquals(type);
+        && Stream.of(type.getMethods())
+            .anyMatch(
+                method ->
+                    method.getName().equals("hashCode")
+                        && method.getDeclaringClass() != Object.class);
   }
 
   /**

@@ -117,6 +117,17 @@ final class OrdinaryClassesTest {
     }
   }
 
+  static final class Hashed {
+    public String name = "a";
+    private int hash;
+
+    @Override
+    public int hashCode() {
+      hash = hash == 0 ? name.hashCode() : hash;
+      return hash;
+    }
+  }
+
   static final class Purchase {
     @JsonBackReference private Customer customer;
     public int quantity = 2;
@@ -210,6 +221,7 @@ final class OrdinaryClassesTest {
     return Stream.of(
         new Annotated(NOW, List.of(), "p", "s", new Email("a@b")),
         new Validated("NO9386011117947"),
+        new Hashed(),
         new Library(
             Map.of(new Sku("a"), BigDecimal.TEN),
             Optional.empty(),
