@@ -264,7 +264,8 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     List<ArcStatus> led =
         replication.records().arcs().stream().filter(arc -> arc.leader().equals(self)).toList();
     int fewest = led.stream().mapToInt(arc -> arc.members().size()).min().orElse(Integer.MAX_VALUE);
-    if (fewest < MIN_VOTERS) {
+    boolean canGrow = Math.min(replicas, ring.leafSet().peers().size() + 1) >= MIN_VOTERS;
+    if (fewest < MIN_VOTERS && !canGrow) {
       String loss =
           fewest == 1
               ? "keys have only one replica, and are lost with its node: "
