@@ -48,7 +48,7 @@ jobs:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     name: ${{ matrix.stage }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: ${{ matrix.stage == 'full-size' && 90 || 30 }}
     strategy:
       fail-fast: false
       matrix:
@@ -76,6 +76,7 @@ jobs:
           - fault-test
           - power-fsync
           - power-os
+          - full-size
           - seeds-data
           - seeds-messages
           - seeds-work

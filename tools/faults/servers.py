@@ -102,11 +102,11 @@ class Servers(Ring):
         await_true(self.is_ok, 'the status ok')
         report('the ring is ok')
 
-    def kringle(self, *arguments, expect=(0,)):
+    def kringle(self, *arguments, expect=(0,), timeout=TIMEOUT):
         """Runs a command with the profile from init, and returns its output and its errors."""
         profile = self.directory / 'admin.profile'
         result = subprocess.run([*self.command, *arguments], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                                stderr=subprocess.STDOUT, text=True, timeout=TIMEOUT * self.slowdown,
+                                stderr=subprocess.STDOUT, text=True, timeout=timeout * self.slowdown,
                                 env={**os.environ, **({'KRINGLE_PROFILE': profile} if profile.exists() else {})})
         check(result.returncode in expect, f'kringle {arguments[0]} exited with {result.returncode}: {result.stdout}')
         return result.stdout
