@@ -19,7 +19,7 @@ static bool is_table_file(int descriptor) {
   char path[4096];
   snprintf(link, sizeof link, "/proc/self/fd/%d", descriptor);
   ssize_t length = readlink(link, path, sizeof path);
-  return length >= 4 && memcmp(path + length - 4, ".sst", 4) == 0;
+  return length >= 5 && (memcmp(path + length - 4, ".sst", 4) == 0 || memcmp(path + length - 5, ".blob", 5) == 0);
 }
 
 static void delay(int descriptor) {

@@ -57,6 +57,13 @@ public final class VirtualRing {
     run(30);
   }
 
+  /** Starts a further member, which gets the next index. */
+  public Kringle add() {
+    int index = nodes.size();
+    return start(
+        config, new Peer(Id.ofKey("node" + index), new Endpoint("10.0.0." + (index + 1), 7400), 1));
+  }
+
   /** Starts a client, which gets the next index. */
   public Kringle addClient() {
     Id id = Id.ofKey("client" + nodes.size());

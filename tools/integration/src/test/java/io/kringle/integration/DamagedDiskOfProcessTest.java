@@ -105,12 +105,12 @@ class DamagedDiskOfProcessTest {
     }
   }
 
-  /** In the largest table, which is that of the records: what lies in its first half. */
+  /** In the largest file, which is that of the records: what lies in its first half. */
   private static void garbleTables(Path data) {
     try (Stream<Path> files = Files.list(data.resolve("records"))) {
       Path largest =
           files
-              .filter(file -> file.getFileName().toString().endsWith(".sst"))
+              .filter(file -> file.getFileName().toString().matches(".*\\.(sst|blob)"))
               .max(Comparator.comparing(file -> file.toFile().length()))
               .orElseThrow();
       try (RandomAccessFile changed = new RandomAccessFile(largest.toFile(), "rw")) {

@@ -146,6 +146,34 @@ final class StorageSalvageTest {
   }
 
   @Test
+  void nextStartKeepsRestOfCorruptBlobFile() throws IOException {
+    ArcStorage first = open();
+    ArcStorage.Batch batch = first.batch();
+    for (int i = 0; i < RECORDS; i++) {
+      byte[] large = new byte[1_000];
+      random.nextBytes(large);
+      batch.putRecord(Id.ofKey("key " + i), "key " + i, Bytes.of(large));
+    }
+    first.commit(batch, result -> {});
+    first.close();
+    open().close();
+    try (Stream<Path> files = Files.list(directory.records())) {
+      flipABit(files.filter(file -> file.toString().endsWith(".blob")).findFirst().orElseThrow());
+    }
+    ArcStorage damaged = open();
+    assertThatThrownBy(() -> count(damaged, Arc.CIRCLE)).isInstanceOf(UncheckedIOException.class);
+    damaged.close();
+
+    ArcStorage salvaged = open();
+    try {
+      // A scan looks one row ahead, so the row before is repaired too.
+      assertThat(count(salvaged, Arc.CIRCLE)).isBetween(RECORDS - 2L, RECORDS - 1L);
+    } finally {
+      salvaged.close();
+    }
+  }
+
+  @Test
   void copyKeepsItsPromisesAndNamesTheGap() {
     ArcStorage storage = open();
     try {

@@ -50,6 +50,22 @@ final class MemberHealthTest {
   }
 
   @Test
+  void thirdNodeThatIsBeingFilledIsAPassingRisk() {
+    Map<String, Object> slow =
+        Map.of(
+            "replication.transfer.bytes-per-second", 100, "replication.transfer.chunk-bytes", 100);
+    VirtualRing ring = new VirtualRing(2, slow);
+    for (int i = 0; i < 100; i++) {
+      ring.get(ring.node(0).store().put("key" + i, new byte[1_000]));
+    }
+    ring.add();
+    ring.run(10);
+
+    assertThat(health(ring, 0).risks())
+        .containsExactly("replicas are missing or catching up [replicas-catching-up]");
+  }
+
+  @Test
   void fewerReplicasThanConfiguredAreAWarning() {
     assertThat(health(new VirtualRing(3, Map.of("replicas", 5)), 0).warnings())
         .containsExactly(
