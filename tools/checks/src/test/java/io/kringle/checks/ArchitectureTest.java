@@ -363,7 +363,7 @@ final class ArchitectureTest {
           .areNotAssignableTo(World.class)
           .and()
           .haveNameNotMatching(
-              ".*[.](HeapShares|StorageOpener|MemoryStorage|HeapUsage|Capacity)([$].*)?")
+              ".*[.](HeapShares|StorageOpener|RocksMemory|MemoryStorage|HeapUsage|Capacity)([$].*)?")
           .should(
               new ArchCondition<>("read the size of the heap without taking a listed share") {
                 @Override

@@ -56,7 +56,7 @@ final class MemberHealthTest {
             "replication.transfer.bytes-per-second", 100, "replication.transfer.chunk-bytes", 100);
     VirtualRing ring = new VirtualRing(2, slow);
     for (int i = 0; i < 100; i++) {
-      ring.get(ring.node(0).store().put("key" + i, new byte[1_000]));
+      ring.put("key" + i, "v".repeat(1_000));
     }
     ring.add();
     ring.run(10);

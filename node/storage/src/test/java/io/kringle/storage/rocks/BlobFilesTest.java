@@ -72,6 +72,7 @@ final class BlobFilesTest {
     Await.await()
         .until(
             () -> {
+              // Real time: only to get past the next inspection.
               reclaimer.check(isLow, System.nanoTime() + AN_HOUR);
               return storage.tables().blobFiles().bytes() < 0.6 * ROWS * ROW_BYTES;
             });

@@ -48,7 +48,7 @@ record SweptChunk(List<DecodedRow> rows, Optional<RecordKey> next, Optional<Id> 
               rows, Optional.of(StoredRecord.lastKey(page)), Optional.of(row.id()));
         }
         boolean isRepeated =
-            value instanceof Stored.CollectionItem
+            value.isSweptWithItsGroup()
                 && items.merge(row.id(), 1, Integer::sum) > ITEMS_PER_COLLECTION;
         if (value.needsSweep() && !isRepeated) {
           rows.add(new DecodedRow(row.id(), row.key(), value));

@@ -44,6 +44,11 @@ public sealed interface Stored extends Message
     return !(this instanceof Value || this instanceof LedgerItems);
   }
 
+  /** Whether a sweep only needs to find out that the rows at this id exist. */
+  default boolean isSweptWithItsGroup() {
+    return this instanceof CollectionItem;
+  }
+
   /** An item of an item collection. */
   record CollectionItem(long index, Bytes value) implements Stored {}
 

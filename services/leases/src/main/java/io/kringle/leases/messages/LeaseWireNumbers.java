@@ -35,7 +35,7 @@ public final class LeaseWireNumbers {
         .addCarried(624, LeaseMessage.ListSlots.class)
         .addCarried(625, LeaseMessage.Revoke.class)
         .addCarried(626, LeaseItem.Withdrawn.class)
-        .addCarried(924, LeaseItem.Released.class)
+        .addCarried(623, LeaseItem.Released.class)
         .addCarried(627, LeaseMessage.NamePage.class);
   }
 }
