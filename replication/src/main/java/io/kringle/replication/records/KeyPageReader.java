@@ -26,7 +26,6 @@ final class KeyPageReader {
   /** A chunk of a large count, which takes some tens of milliseconds. */
   private static final int BACKGROUND_KEYS = 25_000;
 
-  private final Replica replica;
   private final RecordMessage.ScanRequest request;
   private final List<String> expired;
   private final Arc ids;
@@ -39,7 +38,6 @@ final class KeyPageReader {
 
   /** {@code expired} collects the omitted expired keys, which must be deleted before the reply. */
   KeyPageReader(Replica replica, RecordMessage.ScanRequest request, List<String> expired) {
-    this.replica = replica;
     this.request = request;
     this.expired = expired;
     Arc here = restOf(replica.range(), request.id());
