@@ -208,6 +208,11 @@ public final class SimulatedMachine implements Machine {
             });
   }
 
+  /** Notes that an operator has asked the running node to leave. */
+  public void noteLeaving() {
+    isLeaving = true;
+  }
+
   /** Half of the nodes leave for good, and the others return at once with another id. */
   @Override
   public void drain() {

@@ -189,7 +189,11 @@ final class Operator {
     fleet.count(machine, false);
     terminal.retry(
         machine + " to leave",
-        () -> terminal.ask(machine, node -> node.leave(isForced, TIMEOUT).thenApply(left -> true)));
+        () -> {
+          machine.noteLeaving();
+          return terminal.ask(
+              machine, node -> node.leave(isForced, TIMEOUT).thenApply(left -> true));
+        });
     machine.disable();
     terminal.note(machine + " has left");
   }
