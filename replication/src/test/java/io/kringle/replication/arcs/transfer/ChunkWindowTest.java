@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How many chunks of a snapshot are in flight, and which follow a loss. */
+/** Tests the flow control and the retransmission of snapshot chunks. */
 final class ChunkWindowTest {
   private static final Duration ROUND_TRIP = Duration.ofMillis(50);
 
