@@ -140,9 +140,13 @@ public final class RecordRows {
       RecordKey last = StorageKeys.afterValues(StoredRecord.lastKey(chunk).id());
       chunk = source.scan(arc, Optional.of(last), maxBytes);
     }
-    for (StoredRecord row : chunk) {
+    for (int i = 0; i < chunk.size(); i++) {
+      StoredRecord row = chunk.get(i);
       if (!StorageKeys.isValue(row.key())) {
-        StoredRecord joined = RecordChecksum.isLarge(row.record()) ? join(codec, source, row) : row;
+        StoredRecord joined =
+            RecordChecksum.isLarge(row.record())
+                ? join(codec, source, row, chunk.subList(i + 1, chunk.size()))
+                : row;
         bytes += joined.record().size();
         if (bytes > maxBytes && !whole.isEmpty()) {
           break;
@@ -153,15 +157,22 @@ public final class RecordRows {
     return whole;
   }
 
-  private static StoredRecord join(Codec codec, Source source, StoredRecord row) {
+  /** The values of a record follow it, so they need a read only at the end of a chunk. */
+  private static StoredRecord join(
+      Codec codec, Source source, StoredRecord row, List<StoredRecord> following) {
     Id id = row.id();
     LongFunction<RowRead<Stored.Value>> values =
         number -> {
           RecordKey before = new RecordKey(id, StorageKeys.ofValue(id, number - 1));
+          String key = StorageKeys.ofValue(id, number);
           Optional<StoredRecord> next =
-              source.scan(new Arc(id, id.next()), Optional.of(before), 1).stream()
-                  .filter(found -> found.key().equals(StorageKeys.ofValue(id, number)))
-                  .findFirst();
+              find(following, id, key)
+                  .or(
+                      () ->
+                          find(
+                              source.scan(new Arc(id, id.next()), Optional.of(before), 1),
+                              id,
+                              key));
           return RowRead.of(codec, Stored.Value.class, next.map(StoredRecord::record));
         };
     Bytes sealed =
@@ -171,5 +182,12 @@ public final class RecordRows {
             .map(state -> RecordChecksum.close(codec, state))
             .orElse(Bytes.EMPTY);
     return new StoredRecord(id, row.key(), sealed);
+  }
+
+  private static Optional<StoredRecord> find(List<StoredRecord> rows, Id id, String key) {
+    return rows.stream()
+        .takeWhile(row -> row.id().equals(id))
+        .filter(row -> row.key().equals(key))
+        .findFirst();
   }
 }
