@@ -58,7 +58,7 @@ public record ReplicationConfig(
           SettingsReader.REFERENCE.getInt("replicas"),
           Stop.DEFAULT,
           Duration.ofMinutes(10),
-          new Log(4_096, 8 << 20),
+          new Log(4_096, 4 << 20),
           Transfer.DEFAULT);
 
   public ReplicationConfig {

@@ -356,6 +356,11 @@ public final class RaftGroup implements RoleTransitions {
     public long needed(long inherited) {
       return leading.isPresent() ? leading.get().needed(inherited) : inherited;
     }
+
+    @Override
+    public long oldestMatch() {
+      return leading.map(Leadership::oldestMatch).orElse(Long.MAX_VALUE);
+    }
   }
 
   // Removal.

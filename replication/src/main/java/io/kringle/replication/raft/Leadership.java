@@ -403,6 +403,20 @@ public final class Leadership {
     return members.needed(inherited);
   }
 
+  /**
+   * Returns the lowest index from which a member could continue with the log; the maximum if none
+   * can. A member with unknown progress may need all of it.
+   */
+  public long oldestMatch() {
+    long base = replica.log.base();
+    return members.others().stream()
+        .filter(each -> !each.isInstallingSnapshot())
+        .mapToLong(each -> each.match == 0 ? base : each.match)
+        .filter(match -> match >= base)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
   // Time.
 
   public void turnEnded() {

@@ -59,6 +59,9 @@ public final class LogApplier {
 
     /** Returns the index after which members need the log, given the previous value. */
     long needed(long inherited);
+
+    /** Returns {@link Leadership#oldestMatch} at the leader, and otherwise the maximum. */
+    long oldestMatch();
   }
 
   public LogApplier(Replica replica, Listener listener) {
@@ -66,7 +69,7 @@ public final class LogApplier {
     this.node = replica.node;
 
     this.listener = listener;
-    this.compaction = new Compaction(replica, listener::needed);
+    this.compaction = new Compaction(replica, listener);
     this.trimmer = new LogTrimmer(replica);
   }
 

@@ -23,6 +23,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -41,6 +42,7 @@ public final class Disk {
   private Deque<Changes> unflushed = new ArrayDeque<>();
   private boolean failing;
   private boolean storesPositions = true;
+  private boolean reportsSize;
 
   private Integrity integrity = Integrity.INTACT;
   private SpaceLevel level = SpaceLevel.OK;
@@ -74,6 +76,10 @@ public final class Disk {
   /** Measures the records and logs against a limit from now on, as the memory engine does. */
   public void limit(long bytes) {
     limitBytes = bytes;
+  }
+
+  void reportSize() {
+    reportsSize = true;
   }
 
   /** Every commit from now on fails. */
@@ -440,6 +446,11 @@ public final class Disk {
       return limitBytes == 0
           ? StorageSpace.Disk.of(level)
           : new StorageSpace.Memory(tables.bytes(), limitBytes, limitBytes * 5 / 4);
+    }
+
+    @Override
+    public OptionalLong storedBytes() {
+      return reportsSize ? OptionalLong.of(tables.bytes()) : OptionalLong.empty();
     }
 
     @Override

@@ -297,7 +297,7 @@ final class TransferTest {
 
   @Test
   void transferRestartsAndCompletesWhenRetainedLogExceedsLimit() {
-    ReplicationConfig config = slowly(10_000).withLog(40, 2_000);
+    ReplicationConfig config = slowly(10_000).withLog(40, 1_000);
     grow(3, config);
     Cluster.Node receiver = returnAfterTheLogWasCut(1);
     runUntilSent(RECORDS / 4);
@@ -309,6 +309,70 @@ final class TransferTest {
     settle();
     assertThat(filling.replica.log.base()).isGreaterThan(begun);
     assertThat(sent()).isGreaterThan(RECORDS + RECORDS / 8);
+  }
+
+  /** Crashes a member of arcs that are far larger than their logs. */
+  private Cluster.Node crashInLargeRing() {
+    grow(3, CONFIG.withLog(4, 1_000_000));
+    cluster.all().forEach(node -> node.disk.reportSize());
+    cluster.node(1).kill();
+    cluster.run(Duration.ofSeconds(1));
+    return cluster.node(1);
+  }
+
+  private void overwrite(int writes) {
+    for (int i = 0; i < writes; i++) {
+      assertThat(cluster.node(0).put("key " + i % RECORDS, "w".repeat(BYTES)))
+          .isInstanceOf(Result.Ok.class);
+    }
+  }
+
+  private long recordsSentOnReturn(Cluster.Node crashed) {
+    crashed.restart();
+    settle();
+    return sent();
+  }
+
+  @Test
+  void crashedMemberOfLargeArcCatchesUpFromLog() {
+    Cluster.Node crashed = crashInLargeRing();
+    overwrite(RECORDS / 3);
+
+    assertThat(recordsSentOnReturn(crashed)).isZero();
+  }
+
+  @Test
+  void logForCrashedMemberDoesNotOutgrowArc() {
+    Cluster.Node crashed = crashInLargeRing();
+    overwrite(3 * RECORDS);
+
+    assertThat(recordsSentOnReturn(crashed)).isPositive();
+  }
+
+  @Test
+  void logForCrashedMemberIsDiscardedAfterKeepPlace() {
+    Cluster.Node crashed = crashInLargeRing();
+    overwrite(RECORDS / 6);
+    cluster.run(CONFIG.stop().keepPlace());
+    overwrite(RECORDS / 6);
+
+    assertThat(recordsSentOnReturn(crashed)).isPositive();
+  }
+
+  /** The writes during the transfer are less than the data, but far more than 64 logs. */
+  @Test
+  void transferOfLargeArcCompletesUnderSteadyWrites() {
+    grow(3, slowly(10_000).withLog(40, 100));
+    Cluster.Node receiver = returnAfterTheLogWasCut(1);
+    cluster.all().forEach(node -> node.disk.reportSize());
+    runUntilSent(1);
+    for (int i = 0; i < RECORDS && isInstalling(receiver); i++) {
+      assertThat(cluster.node(0).put("key " + i, "x".repeat(BYTES))).isInstanceOf(Result.Ok.class);
+      cluster.run(Duration.ofMillis(400));
+    }
+
+    assertThat(isInstalling(receiver)).isFalse();
+    assertThat(sent()).as("records sent").isLessThanOrEqualTo(RECORDS + 3L * CHUNK);
   }
 
   @Test

@@ -179,6 +179,11 @@ public final class ReplicaFixture
   }
 
   @Override
+  public long oldestMatch() {
+    return leadership.map(Leadership::oldestMatch).orElse(Long.MAX_VALUE);
+  }
+
+  @Override
   public boolean isFree(Arc arc, long but) {
     return true;
   }
