@@ -14,7 +14,10 @@ import io.kringle.ring.Id;
  *     below 128
  */
 public record CollectionKind(int number) {
-  private static final int MASK = 0xff;
+  /** The number of possible kinds. */
+  public static final int COUNT = 256;
+
+  private static final int MASK = COUNT - 1;
   private static final int FIRST_URGENT = 3;
   private static final int LAST_URGENT = 5;
   private static final int FIRST_DISPOSABLE = 40;
@@ -41,7 +44,12 @@ public record CollectionKind(int number) {
   }
 
   public static CollectionKind of(Id collection) {
-    return new CollectionKind(collection.low() & MASK);
+    return new CollectionKind(numberOf(collection));
+  }
+
+  /** Returns the number of a collection's kind. */
+  public static int numberOf(Id collection) {
+    return collection.low() & MASK;
   }
 
   /**

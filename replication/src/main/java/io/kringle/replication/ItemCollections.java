@@ -163,6 +163,14 @@ public interface ItemCollections {
     List<Class<? extends Message>> requestTypes();
 
     /**
+     * Returns all collections of the kind in ascending order, if they are a fixed set. Reading an
+     * empty one then costs nothing.
+     */
+    default List<Id> shards() {
+      return List.of();
+    }
+
+    /**
      * Names a collection that has just been suspended, as its users know it: {@code queue 'mail'}.
      * Any of its items may be unreadable.
      */

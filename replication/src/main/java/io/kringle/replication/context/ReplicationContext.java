@@ -12,6 +12,7 @@ import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.EntryWriter;
 import io.kringle.replication.messages.stored.Merging;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
@@ -43,6 +44,7 @@ public final class ReplicationContext extends RequestContext {
 
   public final BackgroundReads background;
   public final KeyIndex keyIndex;
+  public final EmptyShards emptyShards;
 
   public final Replicas replicas;
 
@@ -152,6 +154,7 @@ public final class ReplicationContext extends RequestContext {
 
     this.background = new BackgroundReads(world, storage, codec);
     this.keyIndex = new KeyIndex(this);
+    this.emptyShards = new EmptyShards(background);
     this.waiting = new WaitingRequests(storage, callers);
     this.leaderMemory = new LeaderMemory(world);
     this.removedReplicas = new RemovedReplicas(codec);
@@ -189,6 +192,12 @@ public final class ReplicationContext extends RequestContext {
 
   public void onRowsApplied(RowListener listener) {
     rowListeners.add(listener);
+  }
+
+  /** Adds the changes of an entry within a range to a batch, and returns their approximate size. */
+  public int write(Entry.Rows entry, long index, Arc range, ArcStorage.Batch batch) {
+    emptyShards.written(entry);
+    return EntryWriter.write(entry, index, range, codec, batch);
   }
 
   public void rowsApplied(Arc range, long index, Entry.Rows entry) {

@@ -7,7 +7,6 @@ import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
-import io.kringle.replication.messages.stored.EntryWriter;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Arc;
@@ -143,7 +142,7 @@ public final class LogApplier {
     Entry next = entry;
     while (next instanceof Entry.Rows rows) {
       long index = advance(rows);
-      int added = EntryWriter.write(rows, index, range, node.codec, batch);
+      int added = node.write(rows, index, range, batch);
       compaction.applied(added);
       bytes += added;
       if (rows.marks().isPresent()) {

@@ -16,7 +16,6 @@ import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
-import io.kringle.replication.messages.stored.EntryWriter;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.replication.messages.stored.TermStart;
@@ -445,7 +444,7 @@ public final class Replica implements Journal.Writer {
   public void writeUnapplied(Arc range, ArcStorage.Batch batch) {
     for (long index = applied + 1; index <= log.last(); index++) {
       if (log.entry(index) instanceof Entry.Rows rows) {
-        EntryWriter.write(rows, index, range, node.codec, batch);
+        node.write(rows, index, range, batch);
       }
     }
   }

@@ -53,6 +53,11 @@ final class RequestDispatcher<S extends ServiceState>
   }
 
   @Override
+  public List<Id> shards() {
+    return definition.fixed;
+  }
+
+  @Override
   public void onRequest(
       Id collection, Message message, ItemCollections.Sender sender, Consumer<Message> answer) {
     LeaderRequest<?> request = (LeaderRequest<?>) message;

@@ -242,5 +242,8 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
   @Override
   public void register(CollectionKind kind, RequestHandler requests, Handler handler) {
     handlers.register(kind, requests, handler);
+    if (!node.self().isClient()) {
+      node.emptyShards.track(kind, handler.shards());
+    }
   }
 }

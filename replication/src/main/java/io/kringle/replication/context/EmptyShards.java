@@ -1,0 +1,111 @@
+package io.kringle.replication.context;
+
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.StorageReader;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which shards of the replicated services have no rows on this node, so that a new leader
+ * need not look for them. There are over a thousand, most are empty, and each lies in another block
+ * of the storage. They are read once after the start, in the background.
+ *
+ * <p>Invariant: a shard that counts as empty has no stored row. The reverse does not hold: a shard
+ * counts as used until it has been read, and from its first row until the next start.
+ */
+public final class EmptyShards {
+  private static final int SHARDS_PER_READ = 128;
+
+  private final BackgroundReads background;
+
+  /** By the number of the kind. */
+  private final @Nullable Service[] services = new Service[CollectionKind.COUNT];
+
+  EmptyShards(BackgroundReads background) {
+    this.background = background;
+  }
+
+  /** Starts to track the shards of a kind, which must be in ascending order. */
+  public void track(CollectionKind kind, List<Id> shards) {
+    Service service = new Service(shards);
+    services[kind.number()] = service;
+    service.readNext();
+  }
+
+  /** Whether a collection is a shard that is known to have no rows. */
+  public boolean contains(Id collection) {
+    Service service = services[CollectionKind.numberOf(collection)];
+    return service != null && service.isEmpty(collection);
+  }
+
+  /** Notes that the rows of an entry are being stored. */
+  void written(Entry.Rows entry) {
+    for (int i = 0; i < entry.rows().size(); i++) {
+      written(entry.rows().get(i).id());
+    }
+    for (int i = 0; i < entry.groups().size(); i++) {
+      written(entry.groups().get(i).id());
+    }
+  }
+
+  void written(Id id) {
+    Service service = services[CollectionKind.numberOf(id)];
+    if (service != null) {
+      service.written(id);
+    }
+  }
+
+  /** Runs on another thread. */
+  private static BitSet findUsed(StorageReader reader, List<Id> shards, int from, int to) {
+    BitSet found = new BitSet();
+    for (int shard = from; shard < to; shard++) {
+      Id id = shards.get(shard);
+      found.set(shard, !reader.scan(new Arc(id, id.next()), Optional.empty(), 1).isEmpty());
+    }
+    return found;
+  }
+
+  private final class Service {
+    private final List<Id> shards;
+    private final BitSet used = new BitSet();
+
+    /** The number of shards that have been read. */
+    private int known;
+
+    Service(List<Id> shards) {
+      this.shards = shards;
+    }
+
+    void readNext() {
+      int from = known;
+      int to = Math.min(shards.size(), from + SHARDS_PER_READ);
+      if (from < to) {
+        background.submit(
+            (reader, codec) -> findUsed(reader, shards, from, to),
+            found -> {
+              used.or(found);
+              known = to;
+              readNext();
+            });
+      }
+    }
+
+    boolean isEmpty(Id id) {
+      int shard = Collections.binarySearch(shards, id);
+      return shard >= 0 && shard < known && !used.get(shard);
+    }
+
+    void written(Id id) {
+      int shard = Collections.binarySearch(shards, id);
+      if (shard >= 0) {
+        used.set(shard);
+      }
+    }
+  }
+}
