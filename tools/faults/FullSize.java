@@ -82,6 +82,7 @@ final class FullSize {
         node.topics().join(NAME, NAME, message -> {}, GroupOptions.DEFAULT).await().close();
         yield repeat(messages, this::publish);
       }
+      case "fill-caches" -> repeat(records / 3, this::get);
       case "get-records" -> repeat(records, this::get);
       case "count-records" -> count();
       case "start-load" -> startLoad();

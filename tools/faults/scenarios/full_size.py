@@ -41,12 +41,18 @@ class Application:
         report(f'{label or command}: {text}')
 
 
+def disk_bytes(node):
+    """A compaction may delete a file meanwhile, which du reports as an error."""
+    return 1024 * int(subprocess.run(['du', '-sk', node.data], capture_output=True, text=True).stdout.split()[0])
+
+
 def usage(ring):
     """Returns the most MiB of private memory, and the most descriptors, of any server."""
     processes = [Path(f'/proc/{node.process.pid}') for node in ring.nodes]
     memory = max(int(re.search(r'RssAnon:\s*(\d+)', (each / 'status').read_text())[1]) for each in processes) // 1024
     descriptors = max(len(os.listdir(each / 'fd')) for each in processes)
-    report(f'a server has up to {memory} MiB and {descriptors} descriptors')
+    disk = max(disk_bytes(node) for node in ring.nodes)
+    report(f'a server has up to {memory} MiB, {descriptors} descriptors and {disk / 1e9:.1f} GB on disk')
     return memory, descriptors
 
 
@@ -63,8 +69,7 @@ def run(ring):
     blank = shutil.copytree(replaced.data, ring.work / 'blank')
     ring.start()
     application = Application(ring)
-    # Reading all records also fills the caches.
-    for step in ('put-records', 'enqueue-tasks', 'publish-messages', 'get-records', 'count-records', 'start-load'):
+    for step in ('put-records', 'enqueue-tasks', 'publish-messages', 'fill-caches', 'count-records', 'start-load'):
         application.run(step)
     time.sleep(30)
     application.run('lap', 'undisturbed')
