@@ -11,7 +11,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -50,15 +49,18 @@ final class RocksReclaimer implements AutoCloseable {
 
   private static final long SMALL_FILE_BYTES = 4 << 20;
 
+  /** The size of a dropped arc is unknown, and always counts as much. */
+  private static final long DROPPED_ARC_BYTES = 1L << 40;
+
+  /** The logs take less, unless they were retained for a member that was behind. */
+  private static final int MEMTABLES_IN_LOGS = 8;
+
   private final RocksTables tables;
   private final LongSupplier freeBytes;
   private final long criticalBytes;
   private final long memtableBytes;
+  private final DeletedBytes deleted;
 
-  /** The estimated size of what was deleted since the previous run. */
-  private final AtomicLong deletedBytes = new AtomicLong();
-
-  private boolean hasDroppedArc;
   private volatile long nextInspectionAt = System.nanoTime() + INSPECTION_NANOS;
 
   /** One thread compacts, the other cancels it. Both are started on first use. */
@@ -79,8 +81,13 @@ final class RocksReclaimer implements AutoCloseable {
 
   /** Creates an idle reclaimer. Any thread may ask for the free bytes of the disk. */
   RocksReclaimer(
-      RocksTables tables, LongSupplier freeBytes, long reserveBytes, long memtableBytes) {
+      RocksTables tables,
+      DeletedBytes deleted,
+      LongSupplier freeBytes,
+      long reserveBytes,
+      long memtableBytes) {
     this.tables = tables;
+    this.deleted = deleted;
     this.freeBytes = freeBytes;
     this.criticalBytes = reserveBytes / CRITICAL_DIVISOR;
     this.memtableBytes = memtableBytes;
@@ -88,7 +95,11 @@ final class RocksReclaimer implements AutoCloseable {
 
   /** Notes the changes of a write-back before they are written. Any thread may call it. */
   void writing(List<Change> changes) throws RocksDBException {
-    deletedBytes.addAndGet(tables.estimateShrinkage(changes));
+    long bytes = tables.estimateShrinkage(changes);
+    if (bytes > 0) {
+      deleted.add(bytes);
+      deleted.save();
+    }
   }
 
   /** Notes changes that were written. Any change of a record may replace a larger one. */
@@ -98,7 +109,10 @@ final class RocksReclaimer implements AutoCloseable {
       if (!hasGarbage && (change.table() == Table.RECORDS || !(change instanceof Change.Put))) {
         hasGarbage = true;
       }
-      hasDroppedArc |= change instanceof Change.RemoveSpan && change.table() == Table.RECORDS;
+      if (change instanceof Change.RemoveSpan && change.table() == Table.RECORDS) {
+        deleted.add(DROPPED_ARC_BYTES);
+        deleted.save();
+      }
     }
   }
 
@@ -111,8 +125,8 @@ final class RocksReclaimer implements AutoCloseable {
       startIfDue();
     } else if (nowNanos - nextInspectionAt >= 0 && running.isDone() && !tables.hasOpenViews()) {
       nextInspectionAt = nowNanos + INSPECTION_NANOS;
-      if (hasDroppedArc
-          || isMuch(deletedBytes.get(), tables.storedBytes())
+      long excessLogBytes = tables.fileBytes(Table.LOG) - MEMTABLES_IN_LOGS * memtableBytes;
+      if (isMuch(deleted.get() + Math.max(0, excessLogBytes), tables.storedBytes())
           || isWorthCollecting(tables.blobFiles(), false)) {
         start(false, false);
       }
@@ -145,13 +159,12 @@ final class RocksReclaimer implements AutoCloseable {
   }
 
   private void start(boolean rewriteAll, boolean isUrgent) {
-    hasDroppedArc = false;
-    deletedBytes.set(0);
     running = CompletableFuture.runAsync(() -> reclaim(rewriteAll, isUrgent), threads);
   }
 
   private void reclaim(boolean rewriteAll, boolean isUrgent) {
     long start = System.nanoTime();
+    long claimedBytes = deleted.get();
     try {
       // The flush releases the write-ahead logs. The log table goes next: little of it is live.
       tables.flush();
@@ -164,6 +177,10 @@ final class RocksReclaimer implements AutoCloseable {
         LOG.warn("Failed to reclaim disk space; retrying after the next delete: {}", e.toString());
       }
     } finally {
+      if (!closed) {
+        deleted.add(-claimedBytes);
+        deleted.save();
+      }
       long end = System.nanoTime();
       nextRunAt = end + Math.max(MIN_PAUSE_NANOS, end - start);
       nextInspectionAt = end + Math.max(INSPECTION_NANOS, PAUSE_FACTOR * (end - start));

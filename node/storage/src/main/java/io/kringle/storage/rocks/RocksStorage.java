@@ -95,14 +95,19 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   private long backlogAt = System.nanoTime() - BACKLOG_NANOS;
 
   private RocksStorage(
-      Path directory, RocksTables tables, IntegrityMarker marker, StorageOptions options) {
+      Path directory,
+      RocksTables tables,
+      IntegrityMarker marker,
+      DeletedBytes deleted,
+      StorageOptions options) {
     this.directory = directory;
     this.tables = tables;
     this.marker = marker;
     this.reserveBytes = options.reserveBytes();
     long memtableBytes = RocksMemory.of(options).memtableBytes();
     this.reclaimer =
-        new RocksReclaimer(tables, directory.toFile()::getUsableSpace, reserveBytes, memtableBytes);
+        new RocksReclaimer(
+            tables, deleted, directory.toFile()::getUsableSpace, reserveBytes, memtableBytes);
     this.throttle = new WriteThrottle(memtableBytes, System.nanoTime());
     this.step = options.step();
     this.fault = new RocksFault(directory);
@@ -194,6 +199,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   private static RocksStorage open(
       Path directory, StorageOptions options, IntegrityMarker marker, WALRecoveryMode recovery)
       throws IOException {
+    DeletedBytes deleted = DeletedBytes.read(directory);
     RocksTables tables = RocksTables.open(directory, options, recovery);
     try {
       SyncedSequence note = new SyncedSequence(directory);
@@ -210,7 +216,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
       tables.close();
       throw new IOException("storage directory " + directory + " cannot be written: " + e, e);
     }
-    RocksStorage storage = new RocksStorage(directory, tables, marker, options);
+    RocksStorage storage = new RocksStorage(directory, tables, marker, deleted, options);
     storage.syncs.start();
     return storage;
   }

@@ -367,6 +367,10 @@ final class RocksTables implements AutoCloseable {
         + database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
   }
 
+  long fileBytes(Table table) throws RocksDBException {
+    return database.getLongProperty(family(table), "rocksdb.total-sst-files-size");
+  }
+
   WriteThrottle.Backlog backlog() throws RocksDBException {
     long unflushedBytes = 0;
     int level0Files = 0;

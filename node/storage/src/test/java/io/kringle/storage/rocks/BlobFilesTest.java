@@ -35,12 +35,16 @@ final class BlobFilesTest {
   @TempDir Path directory;
   private RocksStorage storage;
 
-  @BeforeEach
-  void fill() throws IOException, RocksDBException {
+  private void open() throws IOException {
     RocksMemory small = new RocksMemory(MEMTABLE_BYTES, MEMTABLE_BYTES);
     storage =
         RocksStorage.open(
             directory, new StorageOptions(Durability.OS, 0, 0, List.of(small), new StepQueue()));
+  }
+
+  @BeforeEach
+  void fill() throws IOException, RocksDBException {
+    open();
     write(1, BlobFilesTest::value);
     storage.tables().flush();
   }
@@ -67,8 +71,11 @@ final class BlobFilesTest {
     }
   }
 
-  private void deleteHalfAndAwaitSpace(RocksReclaimer reclaimer, boolean isLow) {
+  private void deleteHalf() {
     write(2, row -> Bytes.utf8("tombstone"));
+  }
+
+  private void awaitSpace(RocksReclaimer reclaimer, boolean isLow) {
     Await.await()
         .until(
             () -> {
@@ -98,14 +105,45 @@ final class BlobFilesTest {
 
   @Test
   void idleStorageFreesSpaceOfDeletedRows() {
-    deleteHalfAndAwaitSpace(storage.reclaimer(), false);
+    deleteHalf();
+    awaitSpace(storage.reclaimer(), false);
   }
 
   @Test
-  void fullDiskFreesSpaceInSeveralPasses() {
+  void idleStorageFreesSpaceOfRowsDeletedBeforeARestart() throws IOException {
+    deleteHalf();
+    storage.close();
+    open();
+    awaitSpace(storage.reclaimer(), false);
+  }
+
+  @Test
+  void idleStorageFreesSpaceOfALongLog() throws RocksDBException {
+    for (int index = 1; index <= ROWS; index++) {
+      ArcStorage.Batch batch = storage.batch();
+      batch.putLog(1, index, value(index));
+      storage.commitAhead(batch, durable -> {});
+    }
+    storage.tables().flush();
+    ArcStorage.Batch batch = storage.batch();
+    batch.removeLog(1, 1, ROWS);
+    storage.commitAhead(batch, durable -> {});
+
+    Await.await()
+        .until(
+            () -> {
+              storage.reclaimer().check(false, System.nanoTime() + AN_HOUR);
+              return storage.tables().fileBytes(Table.LOG) < MEMTABLE_BYTES;
+            });
+  }
+
+  @Test
+  void fullDiskFreesSpaceInSeveralPasses() throws IOException {
+    deleteHalf();
     try (RocksReclaimer cramped =
-        new RocksReclaimer(storage.tables(), () -> 30 << 20, 0, MEMTABLE_BYTES)) {
-      deleteHalfAndAwaitSpace(cramped, true);
+        new RocksReclaimer(
+            storage.tables(), DeletedBytes.read(directory), () -> 30 << 20, 0, MEMTABLE_BYTES)) {
+      awaitSpace(cramped, true);
     }
   }
 }
