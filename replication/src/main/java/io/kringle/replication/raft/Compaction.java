@@ -72,7 +72,14 @@ final class Compaction {
     delayedBytes += bytes;
     cutIndex = replica.applied();
     bytes = 0;
+    release();
+  }
 
+  /** Makes the cuts that need not wait any longer. Also called periodically, for an idle arc. */
+  void release() {
+    if (delayed.isEmpty()) {
+      return;
+    }
     long retained = retainedAfter();
     while (!delayed.isEmpty() && delayed.getFirst().index() <= retained) {
       Cut cut = delayed.remove();

@@ -72,8 +72,12 @@ public final class LogApplier {
     this.trimmer = new LogTrimmer(replica);
   }
 
-  /** Truncates the log early if space is low; {@code members} is present at the leader. */
+  /**
+   * Truncates the log that no member needs any longer, and more if space is low; {@code members} is
+   * present at the leader.
+   */
   public void trimLog(Optional<Quorum> members) {
+    compaction.release();
     trimmer.run(members);
   }
 

@@ -339,6 +339,10 @@ final class TransferTest {
     overwrite(RECORDS / 3);
 
     assertThat(recordsSentOnReturn(crashed)).isZero();
+    cluster.run(Duration.ofSeconds(1));
+    assertThat(cluster.node(0).groups())
+        .as("the log is cut without further writes")
+        .allMatch(group -> group.replica.log.last() - group.replica.log.base() < 10);
   }
 
   @Test
