@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
  * A child JVM of a benchmark, with the options and the class path of this JVM. The child prints one
  * line when it is ready, and exits when its standard input closes.
  */
-final class OtherProcess implements AutoCloseable {
+public final class OtherProcess implements AutoCloseable {
   private static final long TIMEOUT_SECONDS = 10;
 
   private final Process process;
@@ -20,7 +20,7 @@ final class OtherProcess implements AutoCloseable {
   private final String firstLine;
 
   /** Starts {@code main}, and waits for its line. */
-  OtherProcess(String main, String... arguments) throws IOException {
+  public OtherProcess(String main, String... arguments) throws IOException {
     process = Machine.jvm(main, arguments).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     output = process.inputReader(StandardCharsets.UTF_8);
     String line = output.readLine();
@@ -34,7 +34,7 @@ final class OtherProcess implements AutoCloseable {
    * Called in the child: prints {@code line}, and responds to each line that the parent {@link
    * #ask}s until it closes the input.
    */
-  static void serveAs(String line, UnaryOperator<String> commands) throws IOException {
+  public static void serveAs(String line, UnaryOperator<String> commands) throws IOException {
     System.out.println(line);
     BufferedReader input =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -44,7 +44,7 @@ final class OtherProcess implements AutoCloseable {
   }
 
   /** Sends a line to the child, and returns its response. */
-  String ask(String command) throws IOException {
+  public String ask(String command) throws IOException {
     process.getOutputStream().write((command + "\n").getBytes(StandardCharsets.UTF_8));
     process.getOutputStream().flush();
     String response = output.readLine();

@@ -90,9 +90,15 @@ public final class Load {
   /** Runs an operation for each number below {@code count}, and throws if one fails. */
   public static void preload(int count, IntFunction<CompletionStage<?>> operation)
       throws InterruptedException {
+    preload(SATURATING, count, operation);
+  }
+
+  /** Does the same with a given number of operations in flight, and measures them. */
+  public static Measured preload(int inFlight, int count, IntFunction<CompletionStage<?>> operation)
+      throws InterruptedException {
     Load load = new Load();
     IntPredicate isDue = number -> number < count && load.firstFailure.get() == null;
-    load.loop(SATURATING, THREADS, isDue, operation).requireSuccess();
+    return load.loop(inFlight, THREADS, isDue, operation).requireSuccess();
   }
 
   private Measured loop(
@@ -104,8 +110,9 @@ public final class Load {
     return await(inFlight);
   }
 
-  private static CompletionStage<?> onLoop(CompletionStage<?> result) {
-    return result instanceof KringleFuture<?> future ? future.onLoop() : result;
+  /** Returns a view of a result whose callbacks run on the thread that completes it. */
+  public static <T> CompletionStage<T> onLoop(CompletionStage<T> result) {
+    return result instanceof KringleFuture<T> future ? future.onLoop() : result;
   }
 
   private void repeat(IntPredicate isDue, IntFunction<CompletionStage<?>> operation) {

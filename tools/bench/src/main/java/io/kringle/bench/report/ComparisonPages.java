@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -19,16 +19,6 @@ import java.util.stream.Stream;
  * replaces the text between the comments {@code generated: NAME} and {@code end}.
  */
 public final class ComparisonPages {
-  /** Two systems count as level within this factor, because runs differ by about as much. */
-  private static final double LEVEL = 1.2;
-
-  /** The result of comparing Kringle with another system in one figure. */
-  private enum Outcome {
-    BETTER,
-    LEVEL,
-    WORSE
-  }
-
   private final ComparisonResults results;
 
   ComparisonPages(ComparisonResults results) {
@@ -63,13 +53,17 @@ public final class ComparisonPages {
     files.put(
         charts.resolve("ycsb.svg"),
         new SvgChart(results, "YCSB throughput (longer is better)").bars(Criterion.YCSB, 3));
+    files.put(
+        charts.resolve("million.svg"),
+        new SvgChart(results, "A million records of 1 kB (longer is better, except for memory)")
+            .bars(Criterion.MILLION, 3));
 
     ComparisonPages pages = new ComparisonPages(results);
     Path readme = root.resolve("README.md");
     files.put(readme, fill(Files.readString(readme), "summary", pages.summary(Criterion.ALL)));
     Path page = root.resolve("docs/benchmarks.md");
     String text = fill(Files.readString(page), "verdict", pages.verdict(Criterion.ALL));
-    text = fill(text, "costs", pages.table(Criterion.COSTS));
+    text = fill(text, "spread", pages.spread(Criterion.ALL));
     files.put(page, fill(text, "conditions", pages.conditions()));
     return files;
   }
@@ -87,83 +81,95 @@ public final class ComparisonPages {
   /** Lists, for each other system, the figures in which Kringle is better, level and worse. */
   String verdict(List<Criterion> criteria) {
     return rivals(
+        Stream.of(Setup.values()).flatMap(setup -> setup.rivals().stream()).toList(),
         "| compared with | Kringle is better | level | Kringle is worse |\n|---|---|---|---|\n",
-        other -> Stream.of(Outcome.values()).map(outcome -> figures(other, criteria, outcome)));
+        other -> Stream.of(Verdict.values()).map(verdict -> figures(other, criteria, verdict)));
   }
 
-  /** Lists each system's promise, and every figure in which Kringle is better or worse. */
+  /** Lists the promise of each rival of the default, and every figure that is not level. */
   String summary(List<Criterion> criteria) {
     return rivals(
+        Setup.DEFAULT.rivals(),
         "| system | its promise | Kringle is better | Kringle is worse |\n|---|---|---|---|\n",
         other ->
             Stream.of(
                 promise(other),
-                figures(other, criteria, Outcome.BETTER),
-                figures(other, criteria, Outcome.WORSE)));
+                figures(other, criteria, Verdict.BETTER),
+                figures(other, criteria, Verdict.WORSE)));
   }
 
   private static String promise(Contender system) {
     return switch (system) {
-      case KRINGLE, KRINGLE_FSYNC, KRINGLE_EMBEDDED -> "A failover loses no acknowledged write.";
-      case REDIS -> "A failover may lose acknowledged writes, and messages are not stored.";
-      case NATS -> "A failover loses no acknowledged write, but a read may be stale.";
       case ETCD -> "A failover loses no acknowledged write, and all keys share one order.";
-      case HAZELCAST -> "Both sides of a partition accept writes, and messages are not stored.";
+      case REDIS_ALWAYS -> "A failover may lose acknowledged writes.";
+      default -> throw new IllegalArgumentException(system + " is not a rival of the default");
     };
   }
 
-  private String rivals(String header, Function<Contender, Stream<String>> cells) {
+  private String rivals(
+      List<Contender> rivals, String header, Function<Contender, Stream<String>> cells) {
     StringBuilder table = new StringBuilder();
     if (distinct(Row::machine).contains(ComparisonResults.TRIAL)) {
       table.append("**These figures come from a shortened trial run. Do not rely on them.**\n\n");
     }
     table.append(header);
-    for (Contender other : Contender.values()) {
-      if (other.counterpart() != other) {
-        table.append(row("**" + other.label + "**", cells.apply(other)));
-      }
+    for (Contender other : rivals) {
+      table.append(row("**" + other.label + "**", cells.apply(other)));
     }
     return table.toString();
   }
 
-  private String figures(Contender other, List<Criterion> criteria, Outcome wanted) {
+  private String figures(Contender other, List<Criterion> criteria, Verdict wanted) {
     List<String> figures = new ArrayList<>();
     for (Criterion criterion : criteria) {
-      OptionalDouble ours = criterion.of(results, other.counterpart());
-      OptionalDouble theirs = criterion.of(results, other);
-      if (ours.isEmpty() || theirs.isEmpty()) {
-        continue;
-      }
-      double ratio = ours.getAsDouble() / theirs.getAsDouble();
-      double factor = Math.max(ratio, 1 / ratio);
-      Outcome unlessLevel = (ratio > 1) == criterion.isRate() ? Outcome.BETTER : Outcome.WORSE;
-      if ((factor < LEVEL ? Outcome.LEVEL : unlessLevel) == wanted) {
-        String suffix = wanted == Outcome.LEVEL ? "" : " " + Criterion.digits(factor) + "×";
-        figures.add(criterion.shortLabel() + suffix);
+      Optional<Figure> advantage = criterion.advantage(results, other);
+      if (advantage.isPresent() && Verdict.of(advantage.orElseThrow()) == wanted) {
+        double median = advantage.orElseThrow().median();
+        String factor = " " + Criterion.digits(Math.max(median, 1 / median)) + "×";
+        figures.add(criterion.shortLabel() + (wanted == Verdict.LEVEL ? "" : factor));
       }
     }
     return list(figures);
   }
 
-  private String table(List<Criterion> criteria) {
-    StringBuilder table = new StringBuilder(row("", criteria.stream().map(Criterion::label)));
-    table.append("|---".repeat(criteria.size() + 1)).append("|\n");
-    for (Contender system : Contender.values()) {
-      table.append(row(system.label, criteria.stream().map(criterion -> cell(criterion, system))));
-    }
-    return table.toString();
+  /** Lists, in a table for each set-up, every figure and every factor with its range. */
+  String spread(List<Criterion> criteria) {
+    return Stream.of(Setup.values()).map(setup -> spread(setup, criteria)).collect(joining("\n"));
   }
 
-  private String cell(Criterion criterion, Contender system) {
-    OptionalDouble value = criterion.of(results, system);
-    return value.isPresent() ? criterion.format(value.getAsDouble()) : "–";
+  private String spread(Setup setup, List<Criterion> criteria) {
+    List<String> columns = new ArrayList<>();
+    setup.contenders().forEach(system -> columns.add(system.label));
+    setup.rivals().forEach(rival -> columns.add("against " + rival.label));
+    StringBuilder table = new StringBuilder("**" + setup.description + "**\n\n");
+    table.append(row("", columns.stream()));
+    table.append("|---".repeat(columns.size() + 1)).append("|\n");
+    for (Criterion criterion : criteria) {
+      List<Optional<String>> cells = new ArrayList<>();
+      for (Contender system : setup.contenders()) {
+        cells.add(criterion.of(results, system).map(criterion::format));
+      }
+      for (Contender rival : setup.rivals()) {
+        cells.add(criterion.advantage(results, rival).map(Criterion::formatFactor));
+      }
+      if (cells.stream().anyMatch(Optional::isPresent)) {
+        table.append(row(criterion.shortLabel(), cells.stream().map(cell -> cell.orElse("–"))));
+      }
+    }
+    return table.toString();
   }
 
   private String conditions() {
     List<String> failures =
         results.rows().stream()
-            .filter(row -> row.metric().equals("failures"))
-            .map(row -> (long) row.value() + " of " + row.system() + " in " + row.workload())
+            .filter(row -> row.metric().equals(Turns.FAILURES))
+            .map(
+                row ->
+                    (long) row.figure().max()
+                        + " of "
+                        + row.system().id()
+                        + " in "
+                        + row.workload())
             .toList();
     return ("- Date: " + distinct(Row::date) + ". Machine: " + distinct(Row::machine) + ".\n")
         + ("- Versions: " + distinct(Row::version) + ".\n")

@@ -1,11 +1,14 @@
 package io.kringle.bench.report;
 
+import static java.util.stream.Collectors.joining;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalDouble;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The results of the comparison with other systems: a CSV file with one figure in each row. */
 public record ComparisonResults(List<Row> rows) {
@@ -15,30 +18,46 @@ public record ComparisonResults(List<Row> rows) {
   /** Ends the description of the machine in the rows of a shortened run. */
   public static final String TRIAL = "(SHORTENED TRIAL RUN)";
 
-  private static final String HEADER = "system,workload,metric,value,version,date,machine";
+  private static final String HEADER =
+      "system,workload,metric,min,median,max,rounds,version,date,machine";
 
   /** One figure, and the conditions under which it was measured. */
   public record Row(
-      String system,
+      Contender system,
       String workload,
       String metric,
-      double value,
+      Figure figure,
       String version,
       String date,
       String machine) {
     private static Row parse(String line) {
       String[] cells = line.split(",", -1);
-      if (cells.length != 7) {
+      if (cells.length != 10) {
         throw new IllegalArgumentException("expected the columns " + HEADER + ", but got " + line);
       }
+      Figure figure = new Figure(Stream.of(cells[6].split(" ")).map(Double::valueOf).toList());
       return new Row(
-          cells[0], cells[1], cells[2], Double.parseDouble(cells[3]), cells[4], cells[5], cells[6]);
+          Contender.withId(cells[0]), cells[1], cells[2], figure, cells[7], cells[8], cells[9]);
     }
 
     private String line() {
-      String number = Criterion.round(value, 4).toPlainString();
-      List<String> cells = List.of(system, workload, metric, number, version, date, machine);
-      return String.join(",", cells.stream().map(cell -> cell.replace(',', ';')).toList());
+      return Stream.of(
+              system.id(),
+              workload,
+              metric,
+              number(figure.min()),
+              number(figure.median()),
+              number(figure.max()),
+              figure.rounds().stream().map(Row::number).collect(joining(" ")),
+              version,
+              date,
+              machine)
+          .map(cell -> cell.replace(',', ';'))
+          .collect(joining(","));
+    }
+
+    private static String number(double value) {
+      return Criterion.round(value, 4).toPlainString();
     }
   }
 
@@ -55,21 +74,25 @@ public record ComparisonResults(List<Row> rows) {
     Files.write(file, lines);
   }
 
-  /** Adds newer rows, which replace all earlier rows of the same system and workload. */
+  /**
+   * Adds newer rows. They replace the earlier rows of their workload for the whole set-up, because
+   * rounds of different runs did not take turns, and must not be paired.
+   */
   public ComparisonResults with(List<Row> newer) {
     List<Row> merged = new ArrayList<>(rows);
     for (Row row : newer) {
-      merged.removeIf(old -> old.system.equals(row.system) && old.workload.equals(row.workload));
+      merged.removeIf(
+          old -> old.system.setup == row.system.setup && old.workload.equals(row.workload));
     }
     merged.addAll(newer);
     return new ComparisonResults(merged);
   }
 
-  OptionalDouble value(Contender system, String workload, String metric) {
+  Optional<Figure> figure(Contender system, String workload, String metric) {
     return rows.stream()
-        .filter(row -> row.system.equals(system.id()))
+        .filter(row -> row.system == system)
         .filter(row -> row.workload.equals(workload) && row.metric.equals(metric))
-        .mapToDouble(Row::value)
+        .map(Row::figure)
         .findFirst();
   }
 }

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
  * run, how durable a write is, and whether traffic is encrypted. Only systems of one set-up are
  * compared.
  */
-enum Setup {
-  DEFAULT("A client and three servers, with TLS. Writes survive a crash of all processes."),
-  SYNCED("A client and three servers, with TLS. Writes survive a power failure."),
+public enum Setup {
+  DEFAULT("The default: a client and three servers, with TLS. Writes survive a power failure."),
+  UNSYNCED("A client and three servers, with TLS. Writes survive a crash of all processes."),
   EMBEDDED("Three members inside the application, without TLS. Data is only in memory.");
 
   final String description;
@@ -20,7 +20,11 @@ enum Setup {
   }
 
   /** Returns the systems that run this way, of which the first is Kringle. */
-  List<Contender> contenders() {
+  public List<Contender> contenders() {
     return Stream.of(Contender.values()).filter(system -> system.setup == this).toList();
+  }
+
+  List<Contender> rivals() {
+    return contenders().stream().skip(1).toList();
   }
 }

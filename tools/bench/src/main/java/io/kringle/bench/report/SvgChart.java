@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalDouble;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -34,19 +34,22 @@ final class SvgChart {
   }
 
   /**
-   * Draws a band for each set-up, with a panel of bars for each criterion. Each panel has its own
-   * scale, because only its systems are comparable.
+   * Draws a band for each measured set-up, with a panel of bars for each criterion. Each panel has
+   * its own scale, because only its systems are comparable.
    */
   String bars(List<Criterion> criteria, int columns) {
     int width = (WIDTH - LABELS) / columns;
     int y = 40;
     for (Setup setup : Setup.values()) {
+      if (criteria.stream().allMatch(criterion -> figures(criterion, setup).isEmpty())) {
+        continue;
+      }
       add("<line x1='16' x2='%d' y1='%d' y2='%2$d'/>", WIDTH - 16, y);
       y += ROW;
       text(16, y, "head", setup.description);
       for (int first = 0; first < criteria.size(); first += columns) {
         y += ROW + 2;
-        for (int column = 0; column < columns; column++) {
+        for (int column = 0; column < Math.min(columns, criteria.size() - first); column++) {
           panel(criteria.get(first + column), setup, LABELS + column * width, y, width);
         }
         for (Contender system : setup.contenders()) {
@@ -61,41 +64,39 @@ final class SvgChart {
 
   private void panel(Criterion criterion, Setup setup, int x, int top, int width) {
     text(x, top, "note", criterion.label());
-    String longest = criterion.isRate() ? "rate-max" : "p50-ms";
-    double max =
-        setup.contenders().stream()
-            .mapToDouble(each -> metric(criterion, each, longest))
-            .max()
-            .orElseThrow();
+    double max = figures(criterion, setup).stream().mapToDouble(Figure::max).max().orElse(1);
+    boolean isLatency = Criterion.LATENCIES.contains(criterion);
     // The rest of the width is for the figure.
-    double scale = (width - (criterion.isRate() ? 76 : 150)) / max;
+    double scale = (width - (isLatency ? 150 : 76)) / max;
     int y = top;
     for (Contender system : setup.contenders()) {
       y += ROW;
-      OptionalDouble value = criterion.of(results, system);
-      if (value.isEmpty()) {
+      Optional<Figure> measured = criterion.of(results, system);
+      if (measured.isEmpty()) {
         text(x, y, "note", "not compared");
         continue;
       }
-      double length = value.getAsDouble() * scale;
+      Figure figure = measured.orElseThrow();
       add(
           "<rect x='%d' y='%d' width='%.1f' height='14' fill='%s'/>",
-          x, y - 12, length, system.colour);
-      String label = criterion.format(value.getAsDouble());
-      if (criterion.isRate()) {
-        double from = x + metric(criterion, system, "rate-min") * scale;
-        length = metric(criterion, system, "rate-max") * scale;
-        add("<line class='range' x1='%.1f' x2='%.1f' y1='%d' y2='%3$d'/>", from, x + length, y - 5);
-      } else {
-        label += " (p99 " + Criterion.digits(metric(criterion, system, "p99-ms")) + ")";
+          x, y - 12, figure.median() * scale, system.colour);
+      double end = x + figure.max() * scale;
+      add(
+          "<line class='range' x1='%.1f' x2='%.1f' y1='%d' y2='%3$d'/>",
+          x + figure.min() * scale, end, y - 5);
+      String label = criterion.format(figure.median());
+      if (isLatency) {
+        Figure tail = results.figure(system, criterion.workload(), "p99-ms").orElseThrow();
+        label += " (p99 " + Criterion.digits(tail.median()) + ")";
       }
-      text(x + length + 6, y, "", label);
+      text(end + 6, y, "", label);
     }
   }
 
-  /** Returns another metric of a criterion's workload, or 0 if the system did not run it. */
-  private double metric(Criterion criterion, Contender system, String metric) {
-    return results.value(system, criterion.workload(), metric).orElse(0);
+  private List<Figure> figures(Criterion criterion, Setup setup) {
+    return setup.contenders().stream()
+        .flatMap(system -> criterion.of(results, system).stream())
+        .toList();
   }
 
   /** Draws a line for each system through its rates in the windows after a cold start. */
@@ -137,9 +138,9 @@ final class SvgChart {
 
   private double[] windows(Contender system) {
     return IntStream.iterate(1, window -> window + 1)
-        .mapToObj(window -> results.value(system, "cold", "rate-" + window))
-        .takeWhile(OptionalDouble::isPresent)
-        .mapToDouble(OptionalDouble::getAsDouble)
+        .mapToObj(window -> results.figure(system, "start", "rate-" + window))
+        .takeWhile(Optional::isPresent)
+        .mapToDouble(rate -> rate.orElseThrow().median())
         .toArray();
   }
 

@@ -1,5 +1,10 @@
 package io.kringle.bench.report;
 
+import static io.kringle.bench.report.Contender.ETCD;
+import static io.kringle.bench.report.Contender.KRINGLE_FSYNC;
+import static io.kringle.bench.report.Contender.KRINGLE_OS;
+import static io.kringle.bench.report.Contender.NATS;
+import static io.kringle.bench.report.Contender.REDIS_ALWAYS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.bench.report.ComparisonResults.Row;
@@ -9,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +30,7 @@ final class ComparisonPagesTest {
     }
     Map<Path, String> generated = ComparisonPages.generate(Checkout.root());
 
-    assertThat(generated).hasSize(7);
+    assertThat(generated).hasSize(8);
     for (Map.Entry<Path, String> file : generated.entrySet()) {
       assertThat(Files.readString(file.getKey()))
           .as("%s; regenerate it with -Dkringle.golden=write", file.getKey())
@@ -34,56 +40,83 @@ final class ComparisonPagesTest {
 
   @Test
   void etcdIsComparedWithFsyncAndLowerLatencyIsBetter() {
-    ComparisonResults results =
-        new ComparisonResults(
-            List.of(
-                row("kringle", "put", "rate", 9000),
-                row("kringle-fsync", "put", "rate", 2000),
-                row("etcd", "put", "rate", 1000),
-                row("kringle-fsync", "one-put", "p50-ms", 3),
-                row("etcd", "one-put", "p50-ms", 1),
-                row("kringle-fsync", "get", "rate", 1100),
-                row("etcd", "get", "rate", 1000)));
+    ComparisonPages pages =
+        pages(
+            row(KRINGLE_OS, "put", "rate", 9000, 9000, 9000),
+            row(KRINGLE_FSYNC, "put", "rate", 2000, 2000, 2000),
+            row(ETCD, "put", "rate", 1000, 1000, 1000),
+            row(KRINGLE_FSYNC, "one-put", "p50-ms", 3, 3, 3),
+            row(ETCD, "one-put", "p50-ms", 1, 1, 1),
+            row(KRINGLE_FSYNC, "get", "rate", 3000, 3000, 900),
+            row(ETCD, "get", "rate", 1000, 1000, 1000));
 
-    assertThat(
-            new ComparisonPages(results)
-                .verdict(List.of(Criterion.GETS, Criterion.PUTS, Criterion.ONE_PUT)))
+    assertThat(pages.verdict(Criterion.ALL))
         .contains(
-            "| **etcd** | writes 2× | reads | write latency 3× |", "| **Redis** | – | – | – |");
+            "| **etcd** | writes 2× | reads | write latency 3× |",
+            "| **Redis, always** | – | – | – |");
   }
 
   @Test
-  void theSummaryHasWinsAndLossesAndComparesOnlyWithinASetup() {
-    ComparisonResults results =
-        new ComparisonResults(
-            List.of(
-                row("kringle", "ycsb-a", "rate", 1000),
-                row("kringle-embedded", "ycsb-a", "rate", 9000),
-                row("redis", "ycsb-a", "rate", 2000),
-                row("hazelcast", "ycsb-a", "rate", 2000)));
+  void aFactorPairsTheTurnsOfEachRoundAndIsPublishedWithItsRange() {
+    ComparisonPages pages =
+        pages(
+            row(KRINGLE_FSYNC, "put", "rate", 900, 4000, 9000),
+            row(ETCD, "put", "rate", 300, 3200, 3000));
 
-    assertThat(new ComparisonPages(results).summary(Criterion.ALL))
+    assertThat(pages.spread(Criterion.ALL))
+        .contains("| writes | 4 k/s (0.9–9) | 3 k/s (0.3–3.2) | – | 3× (1.3–3) | – |")
+        .doesNotContain("| reads |");
+    assertThat(pages.verdict(Criterion.ALL)).contains("| **etcd** | writes 3× | – | – |");
+  }
+
+  @Test
+  void aRoundWithoutACompletedOperationGivesNoFactor() {
+    ComparisonPages pages =
+        pages(row(KRINGLE_FSYNC, "put", "rate", 5, 5, 5), row(ETCD, "put", "rate", 1, 0, 1));
+
+    assertThat(pages.spread(Criterion.ALL))
+        .contains("| writes | 5/s (5–5) | 1/s (0–1) | – | – | – |");
+  }
+
+  @Test
+  void theSummaryHasTheWinsAndLossesOfTheDefault() {
+    ComparisonPages pages =
+        pages(
+            row(KRINGLE_FSYNC, "ycsb-a", "rate", 1000, 1000, 1000),
+            row(KRINGLE_OS, "ycsb-a", "rate", 9000, 9000, 9000),
+            row(REDIS_ALWAYS, "ycsb-a", "rate", 2000, 2000, 2000),
+            row(ETCD, "ycsb-a", "rate", 250, 250, 250),
+            row(NATS, "ycsb-a", "rate", 2000, 2000, 2000));
+
+    assertThat(pages.summary(Criterion.ALL))
         .containsPattern("Redis.*\\| – \\| YCSB A 2× \\|")
-        .containsPattern("Hazelcast.*\\| YCSB A 4.5× \\| – \\|");
+        .containsPattern("etcd.*\\| YCSB A 4× \\| – \\|")
+        .doesNotContain("NATS");
   }
 
   @Test
-  void aRepeatedWorkloadReplacesOnlyItsOwnRows(@TempDir Path directory) throws IOException {
-    Row otherSystem = row("etcd", "put", "rate", 1);
-    Row otherWorkload = row("redis", "get", "rate", 0.25);
-    Row newer = row("redis", "put", "rate", 120_000);
+  void aRepeatedWorkloadReplacesTheRowsOfItsWholeSetup(@TempDir Path directory) throws IOException {
+    Row otherSetup = row(NATS, "put", "rate", 1);
+    Row otherWorkload = row(ETCD, "get", "rate", 0.25);
+    Row newer = row(ETCD, "put", "rate", 120_000, 7, 30);
     Path file = directory.resolve("results.csv");
 
     ComparisonResults.read(file)
-        .with(List.of(otherSystem, row("redis", "put", "failures", 3), otherWorkload))
+        .with(List.of(otherSetup, row(KRINGLE_FSYNC, "put", "rate", 3), otherWorkload))
         .with(List.of(newer))
         .write(file);
 
     assertThat(ComparisonResults.read(file).rows())
-        .containsExactly(otherSystem, otherWorkload, newer);
+        .containsExactly(otherSetup, otherWorkload, newer);
+    assertThat(Files.readString(file)).contains("etcd,put,rate,7,30,120000,120000 7 30,");
   }
 
-  private static Row row(String system, String workload, String metric, double value) {
-    return new Row(system, workload, metric, value, "1.0", "2026-01-01", "a machine");
+  private static ComparisonPages pages(Row... rows) {
+    return new ComparisonPages(new ComparisonResults(List.of(rows)));
+  }
+
+  private static Row row(Contender system, String workload, String metric, double... rounds) {
+    Figure figure = new Figure(DoubleStream.of(rounds).boxed().toList());
+    return new Row(system, workload, metric, figure, "1.0", "2026-01-01", "a machine");
   }
 }

@@ -1,6 +1,9 @@
 package io.kringle.beside.compare;
 
+import io.kringle.bench.measure.Load;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
@@ -18,6 +21,15 @@ interface Cluster {
   CompletionStage<byte[]> get(String key);
 
   CompletionStage<?> put(String key, byte[] value);
+
+  /** Stores several records in the fastest way, which need not be atomic. */
+  default CompletionStage<?> putAll(Map<String, byte[]> records) {
+    return CompletableFuture.allOf(
+        records.entrySet().stream()
+            .map(record -> Load.onLoop(put(record.getKey(), record.getValue())))
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture[]::new));
+  }
 
   /** Reads a value and writes it back changed, and repeats both if another write came between. */
   CompletionStage<?> update(String key, UnaryOperator<byte[]> change);

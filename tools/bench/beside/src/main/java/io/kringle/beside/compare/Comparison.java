@@ -1,14 +1,15 @@
 package io.kringle.beside.compare;
 
 import io.kringle.bench.measure.Load;
-import io.kringle.bench.measure.Machine;
 import io.kringle.bench.report.ComparisonPages;
+import io.kringle.bench.report.ComparisonResults;
 import io.kringle.bench.report.Contender;
+import io.kringle.bench.report.Setup;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Measures the selected systems one after the other, and regenerates the charts and tables. */
+/** Measures the selected systems, one set-up at a time, and regenerates the charts and tables. */
 final class Comparison {
   private Comparison() {}
 
@@ -28,16 +29,18 @@ final class Comparison {
 
     System.out.println(Load.CALLBACKS);
     List<String> failed = new ArrayList<>();
-    for (Contender system : options.systems()) {
-      ProcessBuilder jvm = Machine.jvm(SystemRun.class.getName(), system.name());
-      jvm.command().addAll(List.of(arguments));
-      if (jvm.inheritIO().start().waitFor() != 0) {
-        failed.add(system.id());
+    for (Setup setup : Setup.values()) {
+      List<Contender> systems =
+          setup.contenders().stream().filter(options.systems()::contains).toList();
+      try (SetupRun run = new SetupRun(options, List.of(arguments))) {
+        run.measure(systems).forEach(system -> failed.add(system.id()));
       }
     }
-    ComparisonPages.write(ComparisonOptions.ROOT);
+    if (options.csv().equals(ComparisonOptions.ROOT.resolve(ComparisonResults.COMMITTED))) {
+      ComparisonPages.write(ComparisonOptions.ROOT);
+    }
     if (!failed.isEmpty()) {
-      System.err.println("failed, so some earlier results remain: " + String.join(",", failed));
+      System.err.println("failed, so some results are missing: " + String.join(",", failed));
       System.exit(1);
     }
   }

@@ -11,10 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The command line of {@link Comparison}. */
-record ComparisonOptions(List<Contender> systems, List<String> workloads, double scale, Path csv) {
-  private static final List<String> SYSTEMS =
-      Stream.of(Contender.values()).map(Contender::id).toList();
-
+record ComparisonOptions(
+    List<Contender> systems, List<Workload> workloads, double scale, Path csv) {
   static final Path ROOT = Path.of(System.getProperty("bench.root"));
 
   static final String USAGE =
@@ -22,17 +20,17 @@ record ComparisonOptions(List<Contender> systems, List<String> workloads, double
       usage: tools/bench/beside/run compare [OPTION VALUE ...]
         --systems    none, or some of %s
         --workloads  some of %s
-        --scale      a factor for all durations, such as 0.1 for a trial
+        --scale      a factor for all durations and the million records, such as 0.1 for a trial
         --csv        the file to update instead of %s\
       """
           .formatted(
-              String.join(",", SYSTEMS),
-              String.join(",", SystemRun.WORKLOADS),
+              String.join(",", Stream.of(Contender.values()).map(Contender::id).toList()),
+              String.join(",", Stream.of(Workload.values()).map(Workload::id).toList()),
               ComparisonResults.COMMITTED);
 
   static ComparisonOptions parse(List<String> words) {
-    List<String> systems = SYSTEMS;
-    List<String> workloads = SystemRun.WORKLOADS;
+    List<Contender> systems = List.of(Contender.values());
+    List<Workload> workloads = List.of(Workload.values());
     double scale = 1;
     Path csv = ROOT.resolve(ComparisonResults.COMMITTED);
     for (int i = 0; i < words.size(); i += 2) {
@@ -41,8 +39,10 @@ record ComparisonOptions(List<Contender> systems, List<String> workloads, double
       }
       String value = words.get(i + 1);
       switch (words.get(i)) {
-        case "--systems" -> systems = value.equals("none") ? List.of() : someOf(SYSTEMS, value);
-        case "--workloads" -> workloads = someOf(SystemRun.WORKLOADS, value);
+        case "--systems" ->
+            systems =
+                value.equals("none") ? List.of() : names(value).map(Contender::withId).toList();
+        case "--workloads" -> workloads = names(value).map(Workload::withId).toList();
         case "--scale" -> scale = Double.parseDouble(value);
         case "--csv" -> csv = Path.of(value).toAbsolutePath();
         default -> throw new IllegalArgumentException("unknown option " + words.get(i));
@@ -51,17 +51,11 @@ record ComparisonOptions(List<Contender> systems, List<String> workloads, double
     if (!(scale > 0) || Files.isDirectory(csv) || !Files.isDirectory(csv.getParent())) {
       throw new IllegalArgumentException("--scale must be positive, and --csv in a directory");
     }
-    List<Contender> contenders =
-        systems.stream().map(id -> Contender.values()[SYSTEMS.indexOf(id)]).toList();
-    return new ComparisonOptions(contenders, workloads, scale, csv);
+    return new ComparisonOptions(systems, workloads, scale, csv);
   }
 
-  private static List<String> someOf(List<String> known, String list) {
-    List<String> names = List.of(list.split(",", -1));
-    if (!known.containsAll(names)) {
-      throw new IllegalArgumentException("unknown name in '" + list + "'");
-    }
-    return names;
+  private static Stream<String> names(String list) {
+    return Stream.of(list.split(",", -1));
   }
 
   Duration scaled(Duration length) {

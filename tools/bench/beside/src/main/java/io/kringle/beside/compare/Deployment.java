@@ -52,7 +52,7 @@ record Deployment(Contender system, Path directory, List<String> addresses) {
   /** Returns the name of the program that a system needs, unless it is a Java library. */
   static Optional<String> program(Contender system) {
     return switch (system) {
-      case REDIS -> Optional.of("redis-server");
+      case REDIS_ALWAYS, REDIS_EVERYSEC -> Optional.of("redis-server");
       case NATS -> Optional.of("nats-server");
       case ETCD -> Optional.of("etcd");
       default -> Optional.empty();
@@ -103,7 +103,7 @@ record Deployment(Contender system, Path directory, List<String> addresses) {
 
   /** Does what precedes the first start, and is not part of its time. */
   void prepare() throws IOException, InterruptedException {
-    if (system == Contender.KRINGLE || system == Contender.KRINGLE_FSYNC) {
+    if (system == Contender.KRINGLE_OS || system == Contender.KRINGLE_FSYNC) {
       KringleServers.initialize(this);
     }
   }
@@ -111,11 +111,12 @@ record Deployment(Contender system, Path directory, List<String> addresses) {
   /** Starts the cluster if the member is 0, and otherwise only that embedded member. */
   Cluster join(int member) throws Exception {
     return switch (system) {
-      case KRINGLE -> KringleServers.start(this, Durability.OS);
+      case KRINGLE_OS -> KringleServers.start(this, Durability.OS);
       case KRINGLE_FSYNC -> KringleServers.start(this, Durability.FSYNC);
       case KRINGLE_EMBEDDED -> KringleCluster.embed(this, member);
       case HAZELCAST -> new HazelcastCluster(this, member);
-      case REDIS -> new RedisCluster(this);
+      case REDIS_ALWAYS -> new RedisCluster(this, "always");
+      case REDIS_EVERYSEC -> new RedisCluster(this, "everysec");
       case NATS -> new NatsCluster(this);
       case ETCD -> new EtcdCluster(this, Optional.of(ServerCertificate.create(directory)));
     };

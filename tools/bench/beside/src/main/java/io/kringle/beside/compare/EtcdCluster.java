@@ -22,6 +22,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.net.URLConnection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,8 +30,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 
-/** Measures three etcd servers with default settings, through jetcd and at the leader. */
+/** Measures three etcd servers, through jetcd and at the leader. */
 final class EtcdCluster implements Cluster {
+  /**
+   * A million records exceed the default quota. etcd keeps its log in memory until a snapshot, and
+   * with the default count of version 3.4, that would be a copy of all that {@link #putAll} loaded.
+   */
+  private static final String LIMITS = " --quota-backend-bytes 8589934592 --snapshot-count 10000";
+
   private final KV store;
   private final String version;
 
@@ -48,6 +55,7 @@ final class EtcdCluster implements Cluster {
                       all,
                       scheme + deployment.address(member),
                       scheme + deployment.peerAddress(member))
+              + LIMITS
               + tls.map(EtcdCluster::options).orElse(""));
     }
     String leader = Deployment.await("a leader", () -> leader(deployment, scheme, tls));
@@ -101,6 +109,16 @@ final class EtcdCluster implements Cluster {
   @Override
   public CompletionStage<?> put(String key, byte[] value) {
     return store.put(bytes(key), ByteSequence.from(value));
+  }
+
+  /** Uses one transaction, because single puts load etcd several times more slowly. */
+  @Override
+  public CompletionStage<?> putAll(Map<String, byte[]> records) {
+    Txn transaction = store.txn();
+    records.forEach(
+        (key, value) ->
+            transaction.Then(Op.put(bytes(key), ByteSequence.from(value), PutOption.DEFAULT)));
+    return transaction.commit();
   }
 
   @Override

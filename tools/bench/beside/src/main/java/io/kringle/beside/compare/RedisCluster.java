@@ -10,6 +10,10 @@ import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.codec.RedisCodec;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
+import io.lettuce.core.resource.ClientResources;
+import io.lettuce.core.resource.NettyCustomizer;
+import io.netty.channel.Channel;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import java.nio.file.Files;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,18 +22,23 @@ import java.util.function.UnaryOperator;
 /**
  * Measures a Redis primary with two replicas, an append-only file and TLS, through Lettuce. Writes
  * are pipelined on one connection, and concurrent writes share one {@code WAIT} for a replica.
+ *
+ * <p>With {@code appendfsync always}, {@code WAIT} covers the sync too, because a replica syncs its
+ * file before it sends anything. {@code WAITAOF} promises no more, and takes up to a second: the
+ * replica composes its acknowledgement before that sync, and reports the sync only in the next one.
  */
 final class RedisCluster implements Cluster {
-  /** Redis writes its file before it responds, and syncs it once a second. */
+  /** Redis writes its file before it responds, and syncs it as {@code appendfsync} says. */
   private static final String CONFIGURATION =
       """
       bind 127.0.0.1
       port 0
       save ""
       appendonly yes
+      appendfsync %3$s
       repl-diskless-sync-delay 0
-      tls-cert-file %s
-      tls-key-file %s
+      tls-cert-file %1$s
+      tls-key-file %2$s
       tls-ca-cert-file %1$s
       tls-auth-clients no
       tls-replication yes
@@ -53,16 +62,28 @@ final class RedisCluster implements Cluster {
   /** Completes when the writes since the last {@code WAIT} are replicated; null without any. */
   private CompletableFuture<Void> batch;
 
-  RedisCluster(Deployment deployment) throws Exception {
+  /**
+   * Lets concurrent commands share a TLS record. Redis reads one record of a connection between two
+   * writes of its file, so it would otherwise write and sync the file for each command.
+   */
+  private static final class SharedFlushes implements NettyCustomizer {
+    @Override
+    public void afterChannelInitialized(Channel channel) {
+      channel.pipeline().addLast(new FlushConsolidationHandler(256, true));
+    }
+  }
+
+  RedisCluster(Deployment deployment, String appendfsync) throws Exception {
     ServerCertificate tls = ServerCertificate.create(deployment.directory());
     for (int member = 0; member < MEMBERS; member++) {
       Files.writeString(
           deployment.data(member).resolve("redis.conf"),
-          CONFIGURATION.formatted(tls.certificate(), tls.key())
+          CONFIGURATION.formatted(tls.certificate(), tls.key(), appendfsync)
               + (member == 0 ? "" : "replicaof 127.0.0.1 " + deployment.port(0)));
       deployment.startServer(member, "./redis.conf --tls-port " + deployment.port(member));
     }
-    RedisClient client = RedisClient.create();
+    RedisClient client =
+        RedisClient.create(ClientResources.builder().nettyCustomizer(new SharedFlushes()).build());
     SslOptions trust = SslOptions.builder().trustManager(tls.certificate().toFile()).build();
     client.setOptions(ClientOptions.builder().sslOptions(trust).build());
     RedisCodec<String, byte[]> codec = RedisCodec.of(StringCodec.UTF8, ByteArrayCodec.INSTANCE);

@@ -1,20 +1,21 @@
 package io.kringle.beside.compare;
 
+import io.kringle.bench.OtherProcess;
 import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Measured;
-import io.kringle.bench.report.ComparisonResults;
-import io.kringle.bench.report.ComparisonResults.Row;
+import io.kringle.bench.measure.Rounds;
 import io.kringle.bench.report.Contender;
+import io.kringle.bench.report.Turns;
 import io.kringle.testkit.FreeAddresses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,24 +27,15 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.HdrHistogram.Histogram;
 
-/** Starts one system and measures it, in a JVM of its own, and adds the results to the CSV file. */
+/**
+ * Starts one system and generates its load, in a JVM of its own. {@link SetupRun} requests each
+ * turn with a line such as {@code get 3}, and the response is a line such as {@code rate=950.0
+ * p50-ms=1.2}.
+ */
 final class SystemRun {
-  /** Workloads that take turns, so that a slow phase of the machine does not distort just one. */
-  private static final List<String> BASIC =
-      List.of("get", "put", "update", "one-get", "one-put", "topic", "delivery", "list");
-
-  private static final List<String> YCSB =
-      List.of("ycsb-a", "ycsb-b", "ycsb-c", "ycsb-f", "ycsb-d", "ycsb-e");
-
-  static final List<String> WORKLOADS =
-      Stream.of(List.of("start", "cold", "memory"), BASIC, YCSB).flatMap(List::stream).toList();
-
-  private static final int ROUNDS = 3;
-  private static final Duration WINDOW = Duration.ofSeconds(10);
-  private static final Duration WARM_UP = Duration.ofSeconds(2);
-  private static final Duration ROUND = Duration.ofMillis(1_200);
+  /** The request for the system's name and version. */
+  static final String VERSION = "version";
 
   /** A thousand prefixes with ten keys each. */
   private static final List<String> KEYS =
@@ -52,111 +44,126 @@ final class SystemRun {
   private final ComparisonOptions options;
   private final Deployment deployment;
   private final List<SubscriberLog> subscribers = new ArrayList<>();
-  private final List<Row> rows = new ArrayList<>();
   private final byte[] value = new byte[Load.PAYLOAD];
-  private final List<String> selected;
+  private final Map<Workload, YcsbWorkload> ycsb = new EnumMap<>(Workload.class);
+  private final Set<String> loadedTables = new HashSet<>();
+  private final Retries retries = new Retries();
   private Cluster cluster;
+  private MillionRecords million;
 
   private SystemRun(ComparisonOptions options, Deployment deployment) {
     this.options = options;
     this.deployment = deployment;
-    selected = options.workloads().stream().filter(this::isSupported).toList();
     new Random(1).nextBytes(value);
   }
 
-  /** Takes the system's name, followed by the options of {@link Comparison}. */
+  /** Takes the system, a directory for its data, and the options of {@link Comparison}. */
   public static void main(String[] arguments) throws IOException {
     Deployment deployment =
         new Deployment(
-            Contender.valueOf(arguments[0]),
-            Files.createTempDirectory("cluster"),
+            Contender.withId(arguments[0]),
+            Files.createDirectory(Path.of(arguments[1], arguments[0])),
             FreeAddresses.of(2 * Cluster.MEMBERS));
     int exitCode = 1;
     try {
-      List<String> words = List.of(arguments).subList(1, arguments.length);
-      new SystemRun(ComparisonOptions.parse(words), deployment).run();
+      List<String> words = List.of(arguments).subList(2, arguments.length);
+      SystemRun run = new SystemRun(ComparisonOptions.parse(words), deployment);
+      deployment.prepare();
+      OtherProcess.serveAs("ready", run::respond);
       exitCode = 0;
-    } catch (Exception | LinkageError failure) {
+    } catch (Exception | LinkageError | OutOfMemoryError failure) {
       failure.printStackTrace();
       deployment.printLogs();
     } finally {
-      for (ProcessHandle member : ProcessHandle.current().children().toList()) {
-        member.destroyForcibly();
-        member.onExit().join();
-      }
+      List<ProcessHandle> members = ProcessHandle.current().children().toList();
+      // Redis rewrites its file in a process of its own.
+      ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+      members.forEach(member -> member.onExit().join());
       Runtime.getRuntime().halt(exitCode);
     }
   }
 
-  private boolean isSupported(String workload) {
-    boolean scans = workload.equals("list") || workload.equals("ycsb-e");
-    boolean topics = workload.equals("topic") || workload.equals("delivery");
-    return switch (deployment.system()) {
-      case KRINGLE, KRINGLE_EMBEDDED -> true;
-      case KRINGLE_FSYNC, ETCD -> !topics;
-      case HAZELCAST, REDIS, NATS -> !scans;
-    };
-  }
-
-  /** Returns the length of the cold phase, which is longer where the members have to compile. */
-  private int windows() {
-    return switch (deployment.system()) {
-      case KRINGLE, KRINGLE_FSYNC, KRINGLE_EMBEDDED, HAZELCAST -> 6;
-      case REDIS, NATS, ETCD -> 3;
-    };
-  }
-
-  private void run() throws Exception {
-    if (selected.isEmpty()) {
-      return;
+  private String respond(String request) {
+    if (request.equals(VERSION)) {
+      return cluster.version();
     }
-    deployment.prepare();
+    String[] words = request.split(" ");
+    try {
+      return run(Workload.withId(words[0]), Integer.parseInt(words[1]));
+    } catch (Exception failure) {
+      throw new IllegalStateException(deployment.system().id() + " failed in " + request, failure);
+    }
+  }
+
+  private String run(Workload workload, int round) throws Exception {
+    Duration length = workload.length.multipliedBy(round == Turns.WARM_UP ? 3 : 1);
+    return switch (workload) {
+      case START -> metric("seconds", startSeconds()) + " " + cold(length);
+      case GET -> saturate(length, this::get);
+      case PUT -> saturate(length, this::put);
+      case UPDATE -> saturate(length, () -> cluster.update(key(), SystemRun::increment));
+      case ONE_GET -> metrics(drive(1, length, this::get));
+      case ONE_PUT -> metrics(drive(1, length, this::put));
+      case TOPIC -> metrics(publish(Duration.ZERO, length));
+      case DELIVERY -> metrics(publish(Duration.ofMillis(1), length));
+      case LIST -> metrics(drive(1, length, this::list));
+      case MEMORY, MILLION_MEMORY -> metric("mib", largestMemberMib());
+      case YCSB_A, YCSB_B, YCSB_C, YCSB_D, YCSB_E, YCSB_F -> saturate(length, ycsb(workload)::next);
+      case MILLION_LOAD -> metric("rate", million.loadShare()) + failures(retries.takeCount());
+      case MILLION_GET -> saturate(length, million::get);
+      case MILLION_PUT -> saturate(length, million::put);
+      case MILLION_MIX -> saturate(length, million::getOrPut);
+    };
+  }
+
+  private double startSeconds() throws Exception {
     long start = System.nanoTime();
     cluster = deployment.join(0);
-    cluster.put(KEYS.get(0), value).toCompletableFuture().join();
-    add("start", "seconds", (System.nanoTime() - start) / 1e9);
-
-    // Runs even if it is not selected, as the warm-up of the other workloads.
-    for (int window = 1; window <= windows(); window++) {
-      Measured round = run("put", WINDOW);
-      add("cold", "rate-" + window, round.rate());
-      addFailures("cold", List.of(round));
-    }
-    Load.preload(KEYS.size(), key -> cluster.put(KEYS.get(key), value));
-    if (!Arrays.equals(cluster.get(key()).toCompletableFuture().join(), value)) {
-      throw new IllegalStateException("a get did not return the value that was put");
-    }
+    Load.preload(1, first -> put());
+    double seconds = (System.nanoTime() - start) / 1e9;
+    million = new MillionRecords(cluster, retries, options.scale());
     for (int member = 0; member < Cluster.MEMBERS; member++) {
       subscribers.add(deployment.deliveries(member));
     }
-
-    Map<String, List<Measured>> rounds = new LinkedHashMap<>();
-    for (int round = 0; round <= ROUNDS; round++) {
-      for (String workload : BASIC.stream().filter(selected::contains).toList()) {
-        Measured result = run(workload, round == 0 ? WARM_UP : ROUND);
-        rounds.computeIfAbsent(workload, first -> new ArrayList<>()).add(result);
-      }
-    }
-    rounds.forEach(this::summarize);
-    add("memory", "mib", largestMemberMib());
-    try {
-      runYcsb();
-    } finally {
-      ComparisonResults.read(options.csv()).with(rows).write(options.csv());
-    }
+    return seconds;
   }
 
-  private Measured run(String workload, Duration length) throws InterruptedException {
-    int inFlight = workload.startsWith("one-") ? 1 : Load.SATURATING;
-    return switch (workload) {
-      case "get", "one-get" -> drive(inFlight, length, () -> cluster.get(key()));
-      case "put", "one-put" -> drive(inFlight, length, () -> cluster.put(key(), value));
-      case "update" -> drive(inFlight, length, () -> cluster.update(key(), SystemRun::increment));
-      case "topic" -> publish(Duration.ZERO, length);
-      case "delivery" -> publish(Duration.ofMillis(1), length);
-      case "list" -> drive(1, length, this::list);
-      default -> throw new IllegalArgumentException(workload + " is not a basic workload");
+  /** Measures the first writes, which also warm the system up, and then stores all keys. */
+  private String cold(Duration window) throws InterruptedException {
+    List<Measured> windows = Rounds.run(windows(), () -> drive(Load.SATURATING, window, this::put));
+    Load.preload(KEYS.size(), key -> retries.run(() -> cluster.put(KEYS.get(key), value)));
+    if (!Arrays.equals(get().toCompletableFuture().join(), value)) {
+      throw new IllegalStateException("a get did not return the value that was put");
+    }
+    List<String> rates = new ArrayList<>();
+    long failures = retries.takeCount();
+    for (Measured each : windows) {
+      failures += reportFailures(each);
+      rates.add(metric("rate-" + (rates.size() + 1), each.rate()));
+    }
+    return String.join(" ", rates) + failures(failures);
+  }
+
+  /** Returns the length of the cold phase, which lasts until the system's rate stops rising. */
+  private int windows() {
+    return switch (deployment.system()) {
+      case KRINGLE_FSYNC, KRINGLE_OS, KRINGLE_EMBEDDED -> 6;
+      case HAZELCAST -> 3;
+      case ETCD, REDIS_ALWAYS, REDIS_EVERYSEC, NATS -> 2;
     };
+  }
+
+  private CompletionStage<byte[]> get() {
+    return cluster.get(key());
+  }
+
+  private CompletionStage<?> put() {
+    return cluster.put(key(), value);
+  }
+
+  private String saturate(Duration length, Supplier<CompletionStage<?>> operation)
+      throws InterruptedException {
+    return metrics(drive(Load.SATURATING, length, operation));
   }
 
   private Measured drive(int inFlight, Duration length, Supplier<CompletionStage<?>> operation)
@@ -191,8 +198,7 @@ final class SystemRun {
 
   private CompletionStage<?> list() {
     String prefix = "user/" + ThreadLocalRandom.current().nextInt(KEYS.size() / 10) + "/";
-    return cluster
-        .scan(prefix, prefix, 100)
+    return Load.onLoop(cluster.scan(prefix, prefix, 100))
         .thenAccept(
             values -> {
               if (values.size() != 10) {
@@ -201,19 +207,15 @@ final class SystemRun {
             });
   }
 
-  private void runYcsb() throws Exception {
-    Set<String> loaded = new HashSet<>();
-    for (String name : YCSB.stream().filter(selected::contains).toList()) {
-      YcsbWorkload workload = new YcsbWorkload(name, cluster);
-      if (loaded.add(workload.table())) {
+  private YcsbWorkload ycsb(Workload name) throws Exception {
+    if (!ycsb.containsKey(name)) {
+      YcsbWorkload workload = new YcsbWorkload(name.id(), cluster);
+      if (loadedTables.add(workload.table())) {
         workload.load();
       }
-      List<Measured> rounds = new ArrayList<>();
-      for (int round = 0; round <= ROUNDS; round++) {
-        rounds.add(drive(Load.SATURATING, round == 0 ? WARM_UP : ROUND, workload::next));
-      }
-      summarize(name, rounds);
+      ycsb.put(name, workload);
     }
+    return ycsb.get(name);
   }
 
   /** Returns the resident memory of the largest member that generates no load. */
@@ -224,38 +226,25 @@ final class SystemRun {
     return kibibytes.mapToLong(Long::parseLong).max().orElseThrow() / 1024.0;
   }
 
-  /** Adds the results of a workload, whose first round is the warm-up. */
-  private void summarize(String workload, List<Measured> rounds) {
-    List<Measured> measured = rounds.subList(1, rounds.size());
-    double[] rates = measured.stream().mapToDouble(Measured::rate).sorted().toArray();
-    add(workload, "rate", rates[ROUNDS / 2]);
-    add(workload, "rate-min", rates[0]);
-    add(workload, "rate-max", rates[ROUNDS - 1]);
-    Histogram latencies = Measured.histogram();
-    measured.forEach(round -> latencies.add(round.latencies()));
-    add(workload, "p50-ms", latencies.getValueAtPercentile(50) / 1e6);
-    add(workload, "p99-ms", latencies.getValueAtPercentile(99) / 1e6);
-    addFailures(workload, rounds);
+  private static String metrics(Measured round) {
+    return String.join(
+            " ",
+            metric("rate", round.rate()),
+            metric("p50-ms", round.micros(50) / 1e3),
+            metric("p99-ms", round.micros(99) / 1e3))
+        + failures(reportFailures(round));
   }
 
-  private void addFailures(String workload, List<Measured> rounds) {
-    long failures = rounds.stream().mapToLong(Measured::failures).sum();
-    if (failures > 0) {
-      add(workload, "failures", failures);
-      rounds.stream()
-          .flatMap(round -> round.firstFailure().stream())
-          .limit(1)
-          .forEach(failure -> System.err.println("an operation failed: " + failure));
-    }
+  private static long reportFailures(Measured round) {
+    round.firstFailure().ifPresent(first -> System.err.println("an operation failed: " + first));
+    return round.failures();
   }
 
-  private void add(String workload, String metric, double result) {
-    if (selected.contains(workload)) {
-      String system = deployment.system().id();
-      String date = LocalDate.now().toString();
-      rows.add(
-          new Row(system, workload, metric, result, cluster.version(), date, options.machine()));
-      System.out.printf(Locale.ROOT, "%-14s %-9s %-9s %,12.3f%n", system, workload, metric, result);
-    }
+  private static String failures(long count) {
+    return count == 0 ? "" : " " + metric(Turns.FAILURES, count);
+  }
+
+  private static String metric(String name, double value) {
+    return String.format(Locale.ROOT, "%s=%.4f", name, value);
   }
 }

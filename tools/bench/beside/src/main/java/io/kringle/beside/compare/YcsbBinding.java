@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
-import io.kringle.KringleFuture;
+import io.kringle.bench.measure.Load;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -131,9 +131,7 @@ public final class YcsbBinding extends DB {
   private <T> Status await(CompletionStage<T> operation, Consumer<T> then) {
     try {
       // The waiting thread is woken directly, as by await(), but failures look the same for all.
-      CompletionStage<T> direct =
-          operation instanceof KringleFuture<T> future ? future.onLoop() : operation;
-      then.accept(direct.toCompletableFuture().join());
+      then.accept(Load.onLoop(operation).toCompletableFuture().join());
       return Status.OK;
     } catch (RuntimeException failure) {
       onFailure.accept(failure);
