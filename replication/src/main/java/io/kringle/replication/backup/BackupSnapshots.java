@@ -8,6 +8,7 @@ import io.kringle.replication.arcs.RaftGroups;
 import io.kringle.replication.backup.BackupMessage.Bookmark;
 import io.kringle.replication.backup.BackupMessage.ReadPage;
 import io.kringle.replication.backup.BackupMessage.Row;
+import io.kringle.replication.context.BackgroundReads.Priority;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.Intent;
@@ -223,7 +224,10 @@ public final class BackupSnapshots {
     snapshot.closeAfter(IDLE_TIMEOUT);
     Timer job =
         node.background.submit(
-            snapshot.view, codec -> read(codec, snapshot, after), page -> send(snapshot, page));
+            Priority.NORMAL,
+            snapshot.view,
+            codec -> read(codec, snapshot, after),
+            page -> send(snapshot, page));
     snapshot.respond =
         reply -> {
           snapshot.respond = none -> {};

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * pause as long as it took. So together they use at most half of one thread. That time includes
  * waiting for the disk, a processor and the event loop, so they slow down as requests need those.
  *
+ * <p>Audits and repeated sweeps are {@linkplain Priority#ROUTINE routine}, and yield to the others.
+ *
  * <p>Each activity has at most one chunk waiting, which bounds the queue. Invariant: at most one
  * job runs, so all can share a codec.
  */
@@ -33,6 +35,17 @@ public final class BackgroundReads {
   /** A longer chunk has met a pause of the process, which says nothing about its cost. */
   private static final long MAX_PAUSE_NANOS = Duration.ofMillis(250).toNanos();
 
+  /** While other jobs run, each routine activity reads one chunk in this time. */
+  private static final Duration ROUTINE_DELAY = Duration.ofSeconds(1);
+
+  /** Says whether somebody is waiting for an activity. */
+  public enum Priority {
+    NORMAL,
+
+    /** A periodic check. It must not slow the copy of a replica, or a backup. */
+    ROUTINE
+  }
+
   private final World world;
   private final ArcStorage storage;
   private final Codec original;
@@ -41,6 +54,7 @@ public final class BackgroundReads {
   private @Nullable Codec copy;
   private boolean isRunning;
   private long freeAt;
+  private long routineYieldsUntil;
 
   BackgroundReads(World world, ArcStorage storage, Codec codec) {
     this.world = world;
@@ -48,6 +62,7 @@ public final class BackgroundReads {
     this.original = codec;
     this.nextTurn = new Alarm(world, this::turn);
     this.freeAt = world.now();
+    this.routineYieldsUntil = world.now();
   }
 
   /**
@@ -56,18 +71,20 @@ public final class BackgroundReads {
    *
    * @param job runs on another thread, so it must not touch the node's state
    */
-  public <T> Timer submit(BiFunction<StorageReader, Codec, T> job, Consumer<T> done) {
+  public <T> Timer submit(
+      Priority priority, BiFunction<StorageReader, Codec, T> job, Consumer<T> done) {
     Codec codec = codec();
-    return enqueue(read -> storage.read(reader -> job.apply(reader, codec), read), done);
+    return enqueue(priority, read -> storage.read(reader -> job.apply(reader, codec), read), done);
   }
 
   /** Does the same for a job that scans a view. Cancel it before closing the view. */
-  public <T> Timer submit(ArcStorage.View view, Function<Codec, T> job, Consumer<T> done) {
+  public <T> Timer submit(
+      Priority priority, ArcStorage.View view, Function<Codec, T> job, Consumer<T> done) {
     Codec codec = codec();
-    return enqueue(read -> view.read(() -> job.apply(codec), read), done);
+    return enqueue(priority, read -> view.read(() -> job.apply(codec), read), done);
   }
 
-  /** Returns the number of jobs that have not ended. */
+  /** Returns the number of jobs that are running or waiting for their turn. */
   public int backlog() {
     return waiting.size() + (isRunning ? 1 : 0);
   }
@@ -79,11 +96,23 @@ public final class BackgroundReads {
     return copy;
   }
 
-  private <T> Timer enqueue(Consumer<Consumer<T>> read, Consumer<T> done) {
+  /** A backup asks for one page at a time, so routine jobs must not fill the gaps between them. */
+  private <T> Timer enqueue(Priority priority, Consumer<Consumer<T>> read, Consumer<T> done) {
     Job<T> job = new Job<>(read, done);
+    if (priority == Priority.NORMAL) {
+      routineYieldsUntil = world.now() + ROUTINE_DELAY.toNanos();
+      add(job);
+    } else if (world.now() - routineYieldsUntil < 0) {
+      job.delay = world.after(ROUTINE_DELAY, () -> add(job));
+    } else {
+      add(job);
+    }
+    return job;
+  }
+
+  private void add(Job<?> job) {
     waiting.add(job);
     schedule();
-    return job;
   }
 
   private void schedule() {
@@ -102,6 +131,7 @@ public final class BackgroundReads {
   private final class Job<T> implements Timer {
     private final Consumer<Consumer<T>> read;
     private final Consumer<T> done;
+    private Timer delay = Timer.NONE;
     private boolean isCancelled;
 
     Job(Consumer<Consumer<T>> read, Consumer<T> done) {
@@ -126,6 +156,7 @@ public final class BackgroundReads {
     @Override
     public void cancel() {
       isCancelled = true;
+      delay.cancel();
       waiting.remove(this);
     }
   }

@@ -2,6 +2,7 @@ package io.kringle.replication.context;
 
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.StorageReader;
+import io.kringle.replication.context.BackgroundReads.Priority;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -20,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * counts as used until it has been read, and from its first row until the next start.
  */
 public final class EmptyShards {
-  private static final int SHARDS_PER_READ = 128;
-
   private final BackgroundReads background;
 
   /** By the number of the kind. */
@@ -33,9 +32,13 @@ public final class EmptyShards {
 
   /** Starts to track the shards of a kind, which must be in ascending order. */
   public void track(CollectionKind kind, List<Id> shards) {
+    if (shards.isEmpty()) {
+      return;
+    }
     Service service = new Service(shards);
     services[kind.number()] = service;
-    service.readNext();
+    // One job without pauses, so that it ends before a restarted node gets its leadership back.
+    background.submit(Priority.NORMAL, (reader, codec) -> findUsed(reader, shards), service::found);
   }
 
   /** Whether a collection is a shard that is known to have no rows. */
@@ -62,43 +65,32 @@ public final class EmptyShards {
   }
 
   /** Runs on another thread. */
-  private static BitSet findUsed(StorageReader reader, List<Id> shards, int from, int to) {
+  private static BitSet findUsed(StorageReader reader, List<Id> shards) {
     BitSet found = new BitSet();
-    for (int shard = from; shard < to; shard++) {
+    for (int shard = 0; shard < shards.size(); shard++) {
       Id id = shards.get(shard);
       found.set(shard, !reader.scan(new Arc(id, id.next()), Optional.empty(), 1).isEmpty());
     }
     return found;
   }
 
-  private final class Service {
+  private static final class Service {
     private final List<Id> shards;
     private final BitSet used = new BitSet();
-
-    /** The number of shards that have been read. */
-    private int known;
+    private boolean isRead;
 
     Service(List<Id> shards) {
       this.shards = shards;
     }
 
-    void readNext() {
-      int from = known;
-      int to = Math.min(shards.size(), from + SHARDS_PER_READ);
-      if (from < to) {
-        background.submit(
-            (reader, codec) -> findUsed(reader, shards, from, to),
-            found -> {
-              used.or(found);
-              known = to;
-              readNext();
-            });
-      }
+    void found(BitSet stored) {
+      used.or(stored);
+      isRead = true;
     }
 
     boolean isEmpty(Id id) {
       int shard = Collections.binarySearch(shards, id);
-      return shard >= 0 && shard < known && !used.get(shard);
+      return isRead && shard >= 0 && !used.get(shard);
     }
 
     void written(Id id) {

@@ -6,6 +6,7 @@ import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageReader;
+import io.kringle.replication.context.BackgroundReads.Priority;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
@@ -140,7 +141,9 @@ public final class KeyIndex {
     if (isRunning) {
       String from = pruneFrom;
       List<Arc> arcs = List.copyOf(dropped);
-      job = node.background.submit((reader, codec) -> Chunk.read(reader, from, arcs), this::prune);
+      job =
+          node.background.submit(
+              Priority.NORMAL, (reader, codec) -> Chunk.read(reader, from, arcs), this::prune);
     }
   }
 

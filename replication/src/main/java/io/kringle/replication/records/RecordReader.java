@@ -5,6 +5,7 @@ import io.kringle.common.Callbacks;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Reads;
 import io.kringle.replication.arcs.leader.ArcLeader;
+import io.kringle.replication.context.BackgroundReads.Priority;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply.ReadReply;
@@ -209,6 +210,7 @@ public final class RecordReader {
     }
     KeyPageReader reader = new KeyPageReader(replica, scan, List.of());
     replica.node.background.submit(
+        Priority.NORMAL,
         reader::countInBackground,
         page -> {
           if (leader.overlay.covers(scan.id())

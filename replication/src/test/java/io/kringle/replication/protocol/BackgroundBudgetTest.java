@@ -2,6 +2,7 @@ package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.replication.context.BackgroundReads.Priority;
 import io.kringle.replication.messages.RepairMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,24 +26,46 @@ class BackgroundBudgetTest {
   void activitiesTakeTurnsInHalfOfTheTime() {
     grow(Duration.ofMillis(10));
     List<String> turns = new ArrayList<>();
-    repeat("first", turns);
-    repeat("second", turns);
+    repeat("first", Priority.NORMAL, turns);
+    repeat("second", Priority.NORMAL, turns);
     cluster.run(Duration.ofSeconds(1));
 
     assertThat(turns).hasSize(50).startsWith("first", "second", "first", "second");
   }
 
-  private void repeat(String name, List<String> turns) {
+  @Test
+  void routineActivityYieldsButDoesNotStarve() {
+    grow(Duration.ofMillis(10));
+    List<String> turns = new ArrayList<>();
+    repeat("snapshot", Priority.NORMAL, turns);
+    repeat("audit", Priority.ROUTINE, turns);
+    cluster.run(Duration.ofSeconds(5));
+
+    assertThat(turns).hasSize(250).filteredOn("audit"::equals).hasSize(4);
+  }
+
+  @Test
+  void routineActivityAloneGetsTheWholeBudget() {
+    grow(Duration.ofMillis(10));
+    List<String> turns = new ArrayList<>();
+    repeat("audit", Priority.ROUTINE, turns);
+    cluster.run(Duration.ofSeconds(1));
+
+    assertThat(turns).hasSize(50);
+  }
+
+  private void repeat(String name, Priority priority, List<String> turns) {
     cluster
         .node(0)
         .replication
         .node
         .background
         .submit(
+            priority,
             (reader, codec) -> name,
             result -> {
               turns.add(result);
-              repeat(name, turns);
+              repeat(name, priority, turns);
             });
   }
 

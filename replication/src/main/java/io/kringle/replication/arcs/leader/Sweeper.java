@@ -3,6 +3,7 @@ package io.kringle.replication.arcs.leader;
 import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Reads;
+import io.kringle.replication.context.BackgroundReads.Priority;
 import io.kringle.replication.context.Prefetch;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.raft.Leadership;
@@ -47,6 +48,10 @@ public final class Sweeper {
   private final List<LeaderDuty> duties;
   private Optional<ArcStorage.RecordKey> cursor = Optional.empty();
   private boolean isInFirstPass = true;
+
+  /** Whether no deadline and no lack of space waits for this round. */
+  private boolean isRoutine;
+
   private Timer timer = Timer.NONE;
   private final Prefetch prefetch;
 
@@ -73,6 +78,7 @@ public final class Sweeper {
     end();
     cursor = Optional.empty();
     isInFirstPass = true;
+    isRoutine = false;
     idleSince = OptionalLong.empty();
     begin();
   }
@@ -102,10 +108,14 @@ public final class Sweeper {
     }
     if (idleSince.isPresent()
         && node.world.now() - idleSince.getAsLong() >= LOW_SPACE_DELAY.toNanos()
-        && (isSpaceLow(node) || duties.stream().anyMatch(LeaderDuty::needsSweep))) {
+        && isNeeded()) {
       timer.cancel();
       step();
     }
+  }
+
+  private boolean isNeeded() {
+    return isSpaceLow(node) || duties.stream().anyMatch(LeaderDuty::needsSweep);
   }
 
   private static boolean isSpaceLow(ReplicationContext node) {
@@ -113,6 +123,8 @@ public final class Sweeper {
   }
 
   private void step() {
+    // A duty forgets what it has dropped when a round begins, so the need must outlast that.
+    isRoutine = (isRoutine || idleSince.isPresent()) && !isNeeded();
     if (idleSince.isPresent()) {
       duties.forEach(LeaderDuty::sweepBegins);
     }
@@ -128,6 +140,7 @@ public final class Sweeper {
     changed = outdated;
     timer =
         node.background.submit(
+            isRoutine ? Priority.ROUTINE : Priority.NORMAL,
             (reader, codec) -> SweptChunk.read(reader, codec, arc, after),
             chunk -> sweep(arc, chunk, outdated));
   }

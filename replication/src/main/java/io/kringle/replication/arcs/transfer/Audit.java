@@ -3,6 +3,7 @@ package io.kringle.replication.arcs.transfer;
 import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.context.BackgroundReads;
+import io.kringle.replication.context.BackgroundReads.Priority;
 import io.kringle.replication.messages.RepairMessage.AuditReport;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.raft.RecordConsistency;
@@ -87,6 +88,7 @@ public final class Audit {
     void next(Optional<ArcStorage.RecordKey> after) {
       job =
           replica.node.background.submit(
+              Priority.ROUTINE,
               view,
               codec -> hashChunk(after),
               last -> {

@@ -1,6 +1,7 @@
 package io.kringle.replication.arcs.transfer;
 
 import io.kringle.common.Timer;
+import io.kringle.replication.context.BackgroundReads.Priority;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.Configuration;
@@ -189,6 +190,7 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
     int chunkBytes = node.config.transfer().chunkBytes();
     reading =
         node.background.submit(
+            Priority.NORMAL,
             (reader, codec) -> ChunkWindow.read(reader, range, after, chunkBytes),
             chunks -> {
               reading = Timer.NONE;
