@@ -70,7 +70,7 @@ public final class KeyIndex {
   /** Stores records that were copied from another replica. */
   public void putRecords(ArcStorage.Batch batch, List<SnapshotMessage.Item> items) {
     for (SnapshotMessage.Item item : items) {
-      node.emptyShards.written(item.id());
+      node.rowWritten(item.id());
       batch.putRecord(item.id(), item.key(), item.record());
       if (!add(batch, node.codec, item.key(), item.record())) {
         removeKey(batch, item.key());

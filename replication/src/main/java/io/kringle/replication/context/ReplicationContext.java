@@ -44,7 +44,6 @@ public final class ReplicationContext extends RequestContext {
 
   public final BackgroundReads background;
   public final KeyIndex keyIndex;
-  public final EmptyShards emptyShards;
 
   public final Replicas replicas;
 
@@ -71,6 +70,7 @@ public final class ReplicationContext extends RequestContext {
   private final List<Runnable> leadershipListeners = new ArrayList<>();
   private final List<Consumer<Arc>> replacementListeners = new ArrayList<>();
   private final List<RowListener> rowListeners = new ArrayList<>();
+  private Consumer<Id> writeListener = id -> {};
   private OptionalLong lastLowSpaceAt = OptionalLong.empty();
   private StorageSpace space = StorageSpace.Disk.of(SpaceLevel.OK);
 
@@ -154,7 +154,6 @@ public final class ReplicationContext extends RequestContext {
 
     this.background = new BackgroundReads(world, storage, codec);
     this.keyIndex = new KeyIndex(this);
-    this.emptyShards = new EmptyShards(background);
     this.waiting = new WaitingRequests(storage, callers);
     this.leaderMemory = new LeaderMemory(world);
     this.removedReplicas = new RemovedReplicas(codec);
@@ -194,9 +193,23 @@ public final class ReplicationContext extends RequestContext {
     rowListeners.add(listener);
   }
 
+  /** Sets the listener for the id of each row that is written, from a log or from another node. */
+  public void onRowWritten(Consumer<Id> listener) {
+    writeListener = listener;
+  }
+
+  void rowWritten(Id id) {
+    writeListener.accept(id);
+  }
+
   /** Adds the changes of an entry within a range to a batch, and returns their approximate size. */
   public int write(Entry.Rows entry, long index, Arc range, ArcStorage.Batch batch) {
-    emptyShards.written(entry);
+    for (int i = 0; i < entry.rows().size(); i++) {
+      rowWritten(entry.rows().get(i).id());
+    }
+    for (int i = 0; i < entry.groups().size(); i++) {
+      rowWritten(entry.groups().get(i).id());
+    }
     return EntryWriter.write(entry, index, range, codec, batch);
   }
 

@@ -111,9 +111,7 @@ public final class ArcCollections {
       return;
     }
     time(collection);
-    ItemPrefetcher items =
-        key ->
-            itemReader.source().record(collection, StorageKeys.ofCollectionItem(collection, key));
+    ItemPrefetcher items = key -> itemReader.get(collection, key);
     handlers
         .of(collection)
         .filter(
@@ -330,14 +328,8 @@ public final class ArcCollections {
 
   /** Returns an item. If it is corrupt, returns empty, and this node steps down. */
   Optional<Bytes> item(Id collection, String key) {
-    if (replica.node.emptyShards.contains(collection)) {
-      return Optional.empty();
-    }
     RowRead<CollectionItem> found =
-        RowRead.of(
-            replica.node.codec,
-            CollectionItem.class,
-            itemReader.source().record(collection, StorageKeys.ofCollectionItem(collection, key)));
+        RowRead.of(replica.node.codec, CollectionItem.class, itemReader.get(collection, key));
     if (found.isDamaged()) {
       damaged(collection);
     }
@@ -346,9 +338,6 @@ public final class ArcCollections {
 
   /** Returns the items after a key. If one is corrupt, returns none, and this node steps down. */
   List<ItemCollections.Item> items(Id collection, String after, int maxBytes) {
-    if (replica.node.emptyShards.contains(collection)) {
-      return List.of();
-    }
     List<ItemCollections.Item> items = new ArrayList<>();
     for (ArcStorage.StoredRecord stored : itemReader.scan(collection, after, maxBytes)) {
       Optional<Stored> opened = RecordChecksum.open(replica.node.codec, stored.record());

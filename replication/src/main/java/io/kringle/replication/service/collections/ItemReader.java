@@ -1,5 +1,6 @@
 package io.kringle.replication.service.collections;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.replication.StorageReader;
@@ -19,6 +20,7 @@ public final class ItemReader {
   private static final int MAX_READ_AHEAD_BYTES = 2 << 20;
 
   private final StorageReader storage;
+  private final EmptyShards emptyShards;
   private StorageReader source;
   private boolean isDryRun;
 
@@ -27,8 +29,9 @@ public final class ItemReader {
 
   private long sequentialBytes;
 
-  ItemReader(StorageReader storage) {
+  ItemReader(StorageReader storage, EmptyShards emptyShards) {
     this.storage = storage;
+    this.emptyShards = emptyShards;
     this.source = storage;
   }
 
@@ -37,8 +40,11 @@ public final class ItemReader {
     return isDryRun;
   }
 
-  public StorageReader source() {
-    return source;
+  /** Returns the stored row of an item. */
+  Optional<Bytes> get(Id collection, String key) {
+    return emptyShards.contains(collection)
+        ? Optional.empty()
+        : source.record(collection, StorageKeys.ofCollectionItem(collection, key));
   }
 
   /** Runs code that only reads, against the cache of a dry run. */
@@ -60,6 +66,9 @@ public final class ItemReader {
 
   /** Returns the stored items of a collection after a key. */
   public List<StoredRecord> scan(Id collection, String after, int maxBytes) {
+    if (emptyShards.contains(collection)) {
+      return List.of();
+    }
     Arc only = new Arc(collection, collection.next());
     Optional<RecordKey> start =
         Optional.of(new RecordKey(collection, StorageKeys.ofCollectionItem(collection, after)));

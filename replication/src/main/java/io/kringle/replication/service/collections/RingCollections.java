@@ -36,6 +36,7 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
 
   public final CollectionHandlers handlers;
 
+  private final EmptyShards emptyShards;
   private final ItemReader itemReader;
   private final ReplicationContext node;
   private final OperationClient client;
@@ -51,12 +52,14 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
 
     this.callbacks = new DeferredCalls(node.world);
     this.handlers = new CollectionHandlers(node.world);
-    this.itemReader = new ItemReader(node.storage);
+    this.emptyShards = new EmptyShards(node.background);
+    this.itemReader = new ItemReader(node.storage, emptyShards);
   }
 
   /** Registers the leader and the requests. */
   public void register() {
     node.onLeadershipChanged(handlers::leadershipChanged);
+    node.onRowWritten(emptyShards::written);
 
     server.groups.subjects.addDuty(leader -> new CollectionLeader(leader, handlers, itemReader));
     server.onLeader(
@@ -243,7 +246,7 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
   public void register(CollectionKind kind, RequestHandler requests, Handler handler) {
     handlers.register(kind, requests, handler);
     if (!node.self().isClient()) {
-      node.emptyShards.track(kind, handler.shards());
+      emptyShards.track(kind, handler.shards());
     }
   }
 }

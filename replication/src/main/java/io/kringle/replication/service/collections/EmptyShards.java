@@ -1,9 +1,9 @@
-package io.kringle.replication.context;
+package io.kringle.replication.service.collections;
 
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.StorageReader;
+import io.kringle.replication.context.BackgroundReads;
 import io.kringle.replication.context.BackgroundReads.Priority;
-import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.BitSet;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: a shard that counts as empty has no stored row. The reverse does not hold: a shard
  * counts as used until it has been read, and from its first row until the next start.
  */
-public final class EmptyShards {
+final class EmptyShards {
   private final BackgroundReads background;
 
   /** By the number of the kind. */
@@ -31,7 +31,7 @@ public final class EmptyShards {
   }
 
   /** Starts to track the shards of a kind, which must be in ascending order. */
-  public void track(CollectionKind kind, List<Id> shards) {
+  void track(CollectionKind kind, List<Id> shards) {
     if (shards.isEmpty()) {
       return;
     }
@@ -42,21 +42,12 @@ public final class EmptyShards {
   }
 
   /** Whether a collection is a shard that is known to have no rows. */
-  public boolean contains(Id collection) {
+  boolean contains(Id collection) {
     Service service = services[CollectionKind.numberOf(collection)];
     return service != null && service.isEmpty(collection);
   }
 
-  /** Notes that the rows of an entry are being stored. */
-  void written(Entry.Rows entry) {
-    for (int i = 0; i < entry.rows().size(); i++) {
-      written(entry.rows().get(i).id());
-    }
-    for (int i = 0; i < entry.groups().size(); i++) {
-      written(entry.groups().get(i).id());
-    }
-  }
-
+  /** Notes that a row is being stored. */
   void written(Id id) {
     Service service = services[CollectionKind.numberOf(id)];
     if (service != null) {
