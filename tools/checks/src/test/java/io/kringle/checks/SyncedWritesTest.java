@@ -39,7 +39,7 @@ final class SyncedWritesTest {
           entry("TargetCopy", "creates a temporary file, which it syncs and renames"),
           entry("TemporaryDirectory", "holds the blobs of a node without a data directory"),
           entry("IntegrityMarker", "appends a note that matters only until a power failure"),
-          entry("SyncedSequence", "writes a lower bound, which may be lost"),
+          entry("NumberFile", "writes a lower bound or an estimate, which may be lost"),
           entry("RocksFault", "notes corruption, which the next read would find again"),
           entry("NativeLibrary", "unpacks a library for a moment"),
           entry("DataDirectory", "creates a lock file"),

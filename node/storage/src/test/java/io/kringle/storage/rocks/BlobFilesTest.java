@@ -132,6 +132,7 @@ final class BlobFilesTest {
     Await.await()
         .until(
             () -> {
+              // Real time: only to get past the next inspection.
               storage.reclaimer().check(false, System.nanoTime() + AN_HOUR);
               return storage.tables().fileBytes(Table.LOG) < MEMTABLE_BYTES;
             });

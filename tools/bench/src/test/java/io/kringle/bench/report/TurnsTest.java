@@ -5,7 +5,6 @@ import static io.kringle.bench.report.Contender.KRINGLE_FSYNC;
 import static io.kringle.bench.report.Contender.REDIS_ALWAYS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.bench.report.Turns.Key;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,8 +37,8 @@ final class TurnsTest {
 
     assertThat(new Turns(List.of(ETCD), runner).run(List.of("get"), Turns.WARM_UP, 2))
         .hasSize(2)
-        .containsEntry(new Key(ETCD, "get", "rate"), new Figure(List.of(10.0, 20.0)))
-        .containsEntry(new Key(ETCD, "get", Turns.FAILURES), new Figure(List.of(3.0)));
+        .containsEntry(new Turns.Key(ETCD, "get", "rate"), new Figure(List.of(10.0, 20.0)))
+        .containsEntry(new Turns.Key(ETCD, "get", Turns.FAILURES), new Figure(List.of(3.0)));
   }
 
   @Test
@@ -57,7 +56,7 @@ final class TurnsTest {
         };
     Turns turns = new Turns(SYSTEMS, runner);
 
-    Map<Key, Figure> figures = turns.run(List.of("get"), 1, 3);
+    Map<Turns.Key, Figure> figures = turns.run(List.of("get"), 1, 3);
 
     assertThat(figures.keySet()).map(Key::system).containsExactly(KRINGLE_FSYNC, REDIS_ALWAYS);
     assertThat(figures.values()).containsOnly(new Figure(List.of(1.0, 2.0, 3.0)));
