@@ -58,7 +58,9 @@ final class TurnsTest {
 
     Map<Turns.Key, Figure> figures = turns.run(List.of("get"), 1, 3);
 
-    assertThat(figures.keySet()).map(Key::system).containsExactly(KRINGLE_FSYNC, REDIS_ALWAYS);
+    assertThat(figures.keySet())
+        .map(Turns.Key::system)
+        .containsExactly(KRINGLE_FSYNC, REDIS_ALWAYS);
     assertThat(figures.values()).containsOnly(new Figure(List.of(1.0, 2.0, 3.0)));
     assertThat(roundsOfEtcd).containsExactly(1, 2);
     assertThat(turns.failed()).containsOnlyKeys(ETCD);
