@@ -31,7 +31,7 @@ final class BackupRunTest {
 
   /** Gives every key the same number. The values are so large that an arc has several pages. */
   private static void writeRound(KringleStore store, int round) {
-    byte[] value = ByteBuffer.allocate(24 << 10).putInt(round).array();
+    byte[] value = ByteBuffer.allocate(96 << 10).putInt(round).array();
     for (int i = 0; i < KEYS; i++) {
       store.put("key/" + i, value).await();
     }

@@ -428,8 +428,8 @@ final class RestoreTest {
   private byte[] manyRecords(int count) throws IOException {
     SimulatedRing<Kringle> original = ring(3);
     for (int i = 0; i < count; i++) {
-      original.node(0).store().put("key/" + i, new byte[8 << 10]).await();
-      original.node(0).topics().publish("topic", new byte[4 << 10]).await();
+      original.node(0).store().put("key/" + i, new byte[32 << 10]).await();
+      original.node(0).topics().publish("topic", new byte[16 << 10]).await();
     }
     return backup(original);
   }

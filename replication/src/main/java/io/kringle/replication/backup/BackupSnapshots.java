@@ -8,6 +8,7 @@ import io.kringle.replication.arcs.RaftGroups;
 import io.kringle.replication.backup.BackupMessage.Bookmark;
 import io.kringle.replication.backup.BackupMessage.ReadPage;
 import io.kringle.replication.backup.BackupMessage.Row;
+import io.kringle.replication.context.BackgroundReads;
 import io.kringle.replication.context.BackgroundReads.Priority;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
@@ -40,7 +41,13 @@ import java.util.function.Consumer;
 public final class BackupSnapshots {
   private static final int MAX_OPEN = 8;
   private static final int MAX_SNAPSHOTS = 1_024;
-  private static final int PAGE_BYTES = 128 * 1024;
+
+  /**
+   * As large as the chunks of other background reads, with which a backup takes turns. Added clocks
+   * can enlarge a page by three fifths, which is within {@code BackupService.MAX_PAGE_BYTES}.
+   */
+  private static final int PAGE_BYTES = BackgroundReads.CHUNK_BYTES;
+
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
   /** Keeps a snapshot after its last page, in case that reply is lost. */

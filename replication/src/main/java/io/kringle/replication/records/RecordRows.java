@@ -8,6 +8,7 @@ import io.kringle.replication.Reads;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.Write;
 import io.kringle.replication.messages.stored.ArcMarks;
+import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.RecordChecksum;
@@ -147,7 +148,7 @@ public final class RecordRows {
             RecordChecksum.isLarge(row.record())
                 ? join(codec, source, row, chunk.subList(i + 1, chunk.size()))
                 : row;
-        bytes += joined.record().size();
+        bytes += Id.BYTES + FieldRanges.bytes(row.key()) + joined.record().size();
         if (bytes > maxBytes && !whole.isEmpty()) {
           break;
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Reading a backup: sections, pages and the snapshots behind them. */
 final class BackupTest {
-  private static final String LARGE = "x".repeat(100_000);
+  private static final String LARGE = "x".repeat(400_000);
 
   private static Operator ringWithThreePages() {
     Operator ring = Operator.ofRing(1);

@@ -19,6 +19,7 @@ import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -217,5 +218,43 @@ final class LargeRecordTest {
     assertThat(
             found.values().stream().map(row -> ((StoredState) row).value().orElseThrow().toUtf8()))
         .containsExactlyElementsOf(IntStream.range(0, 10).mapToObj(i -> i + LARGE).toList());
+  }
+
+  @Test
+  void aScanCountsKeysTowardsItsLimit() {
+    IntStream.range(0, 100).forEach(i -> send(put(i + "k".repeat(900), "v")));
+    send(put("k", LARGE));
+    cluster.run(Duration.ofSeconds(1));
+    ReplicationContext node = group("k").replica.node;
+    Id afterLarge = Id.ofKey("k").next();
+
+    List<ArcStorage.StoredRecord> chunk =
+        RecordRows.scan(
+            node.codec,
+            node.storage::scan,
+            new Arc(afterLarge, afterLarge),
+            Optional.empty(),
+            LARGE.length() + 50_000);
+
+    assertThat(chunk).map(ArcStorage.StoredRecord::key).hasSize(100).doesNotContain("k");
+  }
+
+  @Test
+  void aScanReadsEachLargeValueOnce() {
+    IntStream.range(0, 3).forEach(i -> send(put("key " + i, LARGE)));
+    cluster.run(Duration.ofSeconds(1));
+    ReplicationContext node = group("k").replica.node;
+    List<ArcStorage.StoredRecord> read = new ArrayList<>();
+    RecordRows.Source source =
+        (arc, after, maxBytes) -> {
+          List<ArcStorage.StoredRecord> rows = node.storage.scan(arc, after, maxBytes);
+          read.addAll(rows);
+          return rows;
+        };
+
+    assertThat(RecordRows.scan(node.codec, source, Arc.CIRCLE, Optional.empty(), 1_000_000))
+        .hasSize(3);
+
+    assertThat(read).filteredOn(row -> row.record().size() > LARGE.length()).hasSize(3);
   }
 }
