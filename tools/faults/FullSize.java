@@ -6,10 +6,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Scanner;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
@@ -19,13 +22,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * The application of the scenario full-size. It takes a client's settings and the numbers of
  * records, tasks and messages, and answers each command on its input with one line.
  *
- * <p>Records, tasks and messages are numbered, and their content follows from their number. No call
- * may fail, so every number that was used must be found.
+ * <p>Records, tasks and messages are numbered, and their content follows from their number. A call
+ * of the mixed load that fails is counted and repeated, so every number that was used must be found.
  */
 final class FullSize {
   private static final String NAME = "full-size";
@@ -40,6 +44,7 @@ final class FullSize {
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private final ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
   private final Queue<Long> latencyNanos = new ConcurrentLinkedQueue<>();
+  private final Queue<Throwable> failedCalls = new ConcurrentLinkedQueue<>();
   private final Semaphore endedCalls = new Semaphore(0);
   private final int initialRecords;
   private int records;
@@ -141,21 +146,18 @@ final class FullSize {
     return rate(records, begunAt);
   }
 
-  private void whenEnded(CompletionStage<?> call, Runnable action) {
-    call.whenComplete(
-        (result, thrown) -> {
-          failure.compareAndSet(null, thrown);
-          action.run();
-        });
-  }
-
   private String repeat(int count, IntFunction<CompletionStage<?>> call)
       throws InterruptedException {
     long begunAt = System.nanoTime();
     Semaphore slots = new Semaphore(IN_FLIGHT);
     for (int number = 0; number < count && failure.get() == null; number++) {
       slots.acquire();
-      whenEnded(call.apply(number), slots::release);
+      call.apply(number)
+          .whenComplete(
+              (result, thrown) -> {
+                failure.compareAndSet(null, thrown);
+                slots.release();
+              });
     }
     slots.acquire(IN_FLIGHT);
     return rate(count, begunAt);
@@ -176,17 +178,33 @@ final class FullSize {
   /** A latency counts from when its call was due, so that a stall delays all calls behind it. */
   private void call(long begunAt) {
     long dueAt = begunAt + calls * CALL_INTERVAL_NANOS;
-    whenEnded(
-        switch (calls++ % 10) {
-          case 0 -> enqueue(tasks++);
-          case 2 -> publish(messages++);
-          case 4, 6, 8 -> put(records++);
-          default -> get(ThreadLocalRandom.current().nextInt(initialRecords));
-        },
-        () -> {
-          latencyNanos.add(System.nanoTime() - dueAt);
-          endedCalls.release();
-        });
+    switch (calls++ % 10) {
+      case 0 -> attempt(this::enqueue, tasks++, dueAt);
+      case 2 -> attempt(this::publish, messages++, dueAt);
+      case 4, 6, 8 -> attempt(this::put, records++, dueAt);
+      default -> attempt(this::get, ThreadLocalRandom.current().nextInt(initialRecords), dueAt);
+    }
+  }
+
+  private void attempt(IntFunction<CompletionStage<?>> call, int number, long dueAt) {
+    call.apply(number)
+        .whenComplete(
+            (result, thrown) -> {
+              if (thrown == null) {
+                latencyNanos.add(System.nanoTime() - dueAt);
+                endedCalls.release();
+              } else {
+                failedCalls.add(thrown);
+                CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
+                    .execute(() -> attempt(call, number, dueAt));
+              }
+            });
+  }
+
+  private String failures() {
+    List<Throwable> failed =
+        Stream.generate(failedCalls::poll).takeWhile(Objects::nonNull).toList();
+    return failed.isEmpty() ? "" : "; %d calls failed: %s".formatted(failed.size(), failed.get(0));
   }
 
   private String lap() {
@@ -195,7 +213,8 @@ final class FullSize {
     String rate = rate(sorted.length, lapBegunAt);
     lapBegunAt = System.nanoTime();
     return "%s, p50 %.1f ms, p99 %.0f ms"
-        .formatted(rate, sorted[sorted.length / 2] / 1e6, sorted[sorted.length / 100 * 99] / 1e6);
+        .formatted(rate, sorted[sorted.length / 2] / 1e6, sorted[sorted.length / 100 * 99] / 1e6)
+        + failures();
   }
 
   private String stopLoad() throws InterruptedException {
@@ -204,7 +223,7 @@ final class FullSize {
         load.awaitTermination(1, TimeUnit.MINUTES)
             && endedCalls.tryAcquire(calls, 1, TimeUnit.MINUTES);
     check(hasEnded, "some of the %d calls never ended", calls);
-    return calls + " calls";
+    return calls + " calls" + failures();
   }
 
   /** The tasks or messages that have reached a handler, at least once each. */

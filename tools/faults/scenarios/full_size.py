@@ -33,12 +33,16 @@ class Application:
                  Path(__file__).parent.with_name('FullSize.java'), ring.directory / 'client/kringle.conf', *sizes],
                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True))
         ring.resources.callback(self.process.kill)
+        # They fail the scenario only at its end, so that one run also shows whether anything is lost.
+        self.steps_with_failed_calls = []
 
     def run(self, command, label=None):
         print(command, file=self.process.stdin, flush=True)
         verdict, _, text = self.process.stdout.readline().strip().partition(' ')
         check(verdict == 'ok', f'{label or command}: {text or "the application has ended"}')
         report(f'{label or command}: {text}')
+        if 'calls failed' in text:
+            self.steps_with_failed_calls.append(label or command)
 
 
 def disk_bytes(node):
@@ -95,6 +99,7 @@ def run(ring):
 
     for step in ('get-records', 'count-records', 'work-tasks', 'consume-messages'):
         application.run(step)
+    check(not application.steps_with_failed_calls, f'calls have failed in: {application.steps_with_failed_calls}')
     check(later_memory <= MAX_GROWTH * memory, f'the memory has grown from {memory} to {later_memory} MiB')
     check(later_descriptors <= MAX_GROWTH * descriptors + SPARE_DESCRIPTORS,
           f'the descriptors have grown from {descriptors} to {later_descriptors}')
