@@ -23,8 +23,8 @@ import java.util.function.Consumer;
  * Maintains a node's sorted index of the keys that have a value (ADR 41). In the background, it
  * removes the keys of dropped replicas.
  *
- * <p>Invariants: the index has every stored key with a value, an intent or an alarm. If it has a
- * key without a record, it also has the marker {@code STALE}. Both hold after every batch.
+ * <p>Invariants: the index has every stored key with a value, an intent or an alarm. If it has any
+ * other key, it also has the marker {@code STALE}. Both hold after every batch.
  */
 public final class KeyIndex {
 
@@ -143,14 +143,16 @@ public final class KeyIndex {
       List<Arc> arcs = List.copyOf(dropped);
       job =
           node.background.submit(
-              Priority.NORMAL, (reader, codec) -> Chunk.read(reader, from, arcs), this::prune);
+              Priority.NORMAL,
+              (reader, codec) -> Chunk.read(reader, codec, from, arcs),
+              this::prune);
     }
   }
 
-  /** The keys without a record among some keys of the index, and where the others begin. */
+  /** The stale keys among some keys of the index, and where the others begin. */
   private record Chunk(List<String> stale, Optional<String> next) {
 
-    static Chunk read(StorageReader reader, String from, List<Arc> arcs) {
+    static Chunk read(StorageReader reader, Codec codec, String from, List<Arc> arcs) {
       List<String> keys = new ArrayList<>();
       reader.keys(
           "",
@@ -159,7 +161,7 @@ public final class KeyIndex {
       List<String> stale = new ArrayList<>();
       for (String key : keys) {
         Id id = Id.ofKey(key);
-        if (arcs.stream().anyMatch(arc -> arc.contains(id)) && reader.record(id, key).isEmpty()) {
+        if (arcs.stream().anyMatch(arc -> arc.contains(id)) && isStale(reader, codec, key)) {
           stale.add(key);
         }
       }
@@ -171,18 +173,29 @@ public final class KeyIndex {
     }
 
     /** A snapshot or a write may have brought a record since the chunk was read. */
-    void forEachStillStale(StorageReader reader, Consumer<String> action) {
-      stale.stream().filter(key -> reader.record(Id.ofKey(key), key).isEmpty()).forEach(action);
+    void forEachStillStale(StorageReader reader, Codec codec, Consumer<String> action) {
+      stale.stream().filter(key -> isStale(reader, codec, key)).forEach(action);
+    }
+
+    /**
+     * A log entry removes a key only if its leader had it. So a record without a value, such as a
+     * tombstone, may have been stored under a key that is left from a dropped replica.
+     */
+    private static boolean isStale(StorageReader reader, Codec codec, String key) {
+      return reader
+          .record(Id.ofKey(key), key)
+          .filter(row -> RecordChecksum.open(codec, row).map(Stored::isInKeyIndex).orElse(true))
+          .isEmpty();
     }
   }
 
   private void prune(Chunk chunk) {
     if (!prefetch.isReady(
-        reader -> chunk.forEachStillStale(reader, key -> {}), () -> prune(chunk))) {
+        reader -> chunk.forEachStillStale(reader, node.codec, key -> {}), () -> prune(chunk))) {
       return;
     }
     ArcStorage.Batch batch = node.storage.batch();
-    chunk.forEachStillStale(node.storage, batch::removeKey);
+    chunk.forEachStillStale(node.storage, node.codec, batch::removeKey);
     Consumer<Result<Void>> written = result -> hasFailed |= !result.isOk();
     if (chunk.next().isPresent()) {
       pruneFrom = chunk.next().get();

@@ -14,6 +14,8 @@ import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.context.ReplicationContext;
+import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.watches.WatchObserver;
 import io.kringle.ring.Arc;
@@ -320,5 +322,23 @@ class KeyScanTest {
 
     assertThat(count("k", "")).isZero();
     assertThat(only.disk.keys()).hasSize(10);
+  }
+
+  @Test
+  void keyOfDroppedReplicaIsRemovedAlthoughItHasARecordWithoutValue() {
+    grow(1);
+    put(List.of("k"));
+    Cluster.Node only = cluster.node(0);
+    ReplicationContext context = only.groups().get(0).replica.node;
+    ArcStorage.Batch batch = context.storage.batch();
+    context.keyIndex.removeRecords(batch, Arc.CIRCLE);
+    StoredState noValue = StoredState.absent(only.groups().get(0).replica.marks());
+    batch.putRecord(Id.ofKey("k"), "k", RecordChecksum.close(context.codec, noValue));
+    context.storage.commit(batch, result -> {});
+
+    cluster.run(A_WHILE);
+
+    assertThat(count("k", "")).isZero();
+    assertThat(only.disk.keys()).isEmpty();
   }
 }
