@@ -50,8 +50,10 @@ import io.kringle.testkit.SimulatedNode;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -68,6 +70,10 @@ public final class Cluster {
 
   public final Simulation simulation;
   public final List<Node> nodes = new ArrayList<>();
+
+  /** The nodes that the views of a fixed ring report as failed. */
+  final Set<Id> presumedDead = new HashSet<>();
+
   private final SplittableRandom random;
   private final Codec codec = new KryoCodec(schema());
   private final TopicsConfig config;
@@ -108,7 +114,9 @@ public final class Cluster {
     for (int i = 0; i < size; i++) {
       peers.add(cluster.newPeer(i));
     }
-    peers.forEach(peer -> cluster.start(peer, world -> FixedRing.of(peer, peers, LEAVES)));
+    peers.forEach(
+        peer ->
+            cluster.start(peer, world -> FixedRing.of(peer, peers, LEAVES, cluster.presumedDead)));
     return cluster;
   }
 

@@ -57,6 +57,24 @@ class DeadLetterTest {
     cluster.run(1);
   }
 
+  @Test
+  void memberThatReportsLosesNoAttemptsWhileTheRingRemembersItsFailure() {
+    Cluster cluster = Cluster.fixed(1, 6);
+    join(cluster, OPTIONS.retryDelay(Duration.ofMillis(20)), sequence -> false, 1);
+    List<Consumer<Boolean>> begun = new ArrayList<>();
+    workers.get(0).work = begun::add;
+    publish(cluster, 1);
+
+    cluster.presumedDead.add(cluster.nodes.get(1).peer.id());
+    cluster.run(20);
+    cluster.presumedDead.clear();
+    begun.get(0).accept(false);
+    cluster.run(10);
+
+    assertThat(deadLetters(cluster)).isEmpty();
+    assertThat(workers.get(0).deliveries).containsExactly(1, 2);
+  }
+
   private List<Long> handled(LongPredicate isPoison) {
     return workers.stream()
         .flatMap(worker -> worker.sequences.stream())

@@ -7,16 +7,17 @@ import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** A ring with given members, which never change. */
-record FixedRing(Peer self, LeafSet leafSet) implements RingView {
+record FixedRing(Peer self, LeafSet leafSet, Set<Id> failed) implements RingView {
 
-  static FixedRing of(Peer self, List<Peer> members, int leaves) {
+  static FixedRing of(Peer self, List<Peer> members, int leaves, Set<Id> failed) {
     LeafSet leafSet = LeafSet.alone(self, leaves);
     for (Peer member : members) {
       leafSet = leafSet.with(member);
     }
-    return new FixedRing(self, leafSet);
+    return new FixedRing(self, leafSet, failed);
   }
 
   @Override
@@ -31,7 +32,7 @@ record FixedRing(Peer self, LeafSet leafSet) implements RingView {
 
   @Override
   public boolean isFailed(Id peer) {
-    return false;
+    return failed.contains(peer);
   }
 
   @Override

@@ -65,6 +65,7 @@ final class GroupMembers {
     member.attempts = report.attempts();
     member.pauseMillis = Math.min(report.pauseMillis(), GroupOptions.MAX_RETRY_DELAY.toMillis());
     member.lastSeen = context.world().now();
+    member.wasPresumedDead = context.ring().isFailed(report.node().id());
     return Optional.of(member);
   }
 
@@ -116,9 +117,13 @@ final class GroupMembers {
   List<Member> silent(Duration lease) {
     long limit = context.world().now() - lease.toNanos();
     return members.values().stream()
-        .filter(
-            member -> member.lastSeen - limit < 0 || context.ring().isFailed(member.node().id()))
+        .filter(member -> member.lastSeen - limit < 0 || hasDiedSinceItsReport(member))
         .toList();
+  }
+
+  /** The ring remembers the failure of a distant node for a while, even if that node is back. */
+  private boolean hasDiedSinceItsReport(Member member) {
+    return !member.wasPresumedDead && context.ring().isFailed(member.node().id());
   }
 
   static final class Member {
@@ -143,6 +148,7 @@ final class GroupMembers {
     private long pauseMillis;
     private long lastSeen;
     private long serial;
+    private boolean wasPresumedDead;
 
     private Member(Key key) {
       this.key = key;
