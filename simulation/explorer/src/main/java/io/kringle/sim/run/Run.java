@@ -68,6 +68,8 @@ public record Run(List<Driver.Provider> drivers, boolean isLight, boolean hasPro
                     traffic.audit();
                   });
           if (context.violation().isEmpty()) {
+            // The history of an aborted run is incomplete, so its violation may be only an effect.
+            abort.ifPresent(reason -> context.log("the run is aborted: " + reason));
             traffic.drivers().forEach(Driver::checkHistory);
           }
           return abort.or(context.repairs()::violation);
