@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** What a system does in one turn of the comparison. */
+/** The workloads of the comparison. A system runs one of them in each turn. */
 enum Workload {
   START(Stage.START, 10_000),
   GET(Stage.SMALL, 800),
