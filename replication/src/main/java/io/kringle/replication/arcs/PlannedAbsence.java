@@ -33,6 +33,7 @@ public final class PlannedAbsence {
   private final Map<Long, Long> heldBackAt = new TreeMap<>();
 
   private final List<Long> spared = new ArrayList<>();
+  private List<Long> timedOut = List.of();
   private Runnable done = () -> {};
   private long begun;
   private long announcedAt;
@@ -76,6 +77,7 @@ public final class PlannedAbsence {
     boolean late = passed(begun) >= node.config.stop().within().toNanos();
     if (left.isEmpty() || late) {
       inFlight = false;
+      timedOut = left.stream().map(group -> group.replica.arc).toList();
       announce();
       done.run();
       return;
@@ -83,6 +85,11 @@ public final class PlannedAbsence {
     announce();
     left.forEach(group -> group.leadership().ifPresent(Leadership::reconcile));
     node.world.after(POLL_INTERVAL, this::poll);
+  }
+
+  /** Whether the stop has run out of time before this group could do without the node. */
+  public boolean hasTimedOutIn(RaftGroup group) {
+    return timedOut.contains(group.replica.arc);
   }
 
   /** Repeats the notice of an absence that has begun, before the other nodes discard it. */

@@ -103,6 +103,18 @@ public final class Handover {
                   + " stopped replicas return with their data")
               .formatted(exposed));
     }
+    long lagging =
+        groups.all().stream()
+            .filter(plannedAbsence::hasTimedOutIn)
+            .map(group -> group.replica.configuration())
+            .filter(now -> node.countOthersStaying(now) >= now.majority())
+            .count();
+    if (lagging > 0) {
+      risks.add(
+          ("%d arcs (key ranges) have no up-to-date majority without this node, and are unavailable"
+                  + " until another replica has caught up")
+              .formatted(lagging));
+    }
     if (leaves && shared.size() > exposed) {
       risks.add(
           "%d arcs (key ranges) were not handed over, and lack a replica until it is replaced"
