@@ -9,10 +9,10 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Tracks whether a starting node has become a voter in all Raft groups that it should be in. A new
- * member that waits for them tells its leaves to stop waiting for absent members: it has probably
- * come to replace one, and the leaders must place the replicas on the nodes that it sees. A member
- * that returns with its replicas leaves absent members their places.
+ * Tracks whether a starting node has caught up as a voter in all Raft groups that it should be in.
+ * A new member that waits for them tells its leaves to stop waiting for absent members: it has
+ * probably come to replace one, and the leaders must place the replicas on the nodes that it sees.
+ * A member that returns with its replicas leaves absent members their places.
  *
  * <p>Invariant: once complete, it stays complete, so that later changes of the ring do not affect
  * the readiness of this node.
@@ -67,7 +67,9 @@ public final class InitialReplicas {
     if (complete) {
       return true;
     }
-    if (!node.ring.isActive() || groups.isEmpty() || groups.stream().anyMatch(this::isReceiving)) {
+    if (!node.ring.isActive()
+        || groups.isEmpty()
+        || groups.stream().anyMatch(group -> isReceiving(group) || isCatchingUp(group))) {
       receivedAt = node.world.now();
       return false;
     }
@@ -81,9 +83,15 @@ public final class InitialReplicas {
     return group.replica.isInstalling() || group.replica.configuration().learns(node.self());
   }
 
+  /** The log that a node has missed may be as large as the arc. A full disk would never take it. */
+  private boolean isCatchingUp(RaftGroup group) {
+    return group.follower.isCatchingUp() && !node.isSpaceLow();
+  }
+
   /** A replica from an earlier run may have been removed from its group meanwhile. */
   private boolean isConfirmed(RaftGroup group) {
     return group.availability.isServed()
+        && (group.replica.isLeader() || group.follower.hasCaughtUp() || node.isSpaceLow())
         && group.replica.configurations.latestIndex() <= group.replica.commit();
   }
 

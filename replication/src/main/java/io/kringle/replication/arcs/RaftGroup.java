@@ -359,7 +359,13 @@ public final class RaftGroup implements RoleTransitions {
 
     @Override
     public long oldestMatch() {
-      return leading.map(Leadership::oldestMatch).orElse(Long.MAX_VALUE);
+      if (leading.isPresent()) {
+        return leading.get().oldestMatch();
+      }
+      // A follower may lead when an absent member returns, and does not know how much that has.
+      return replica.configuration().voters().stream().allMatch(node::isPresent)
+          ? Long.MAX_VALUE
+          : replica.log.base();
     }
   }
 

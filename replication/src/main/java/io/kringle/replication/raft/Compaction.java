@@ -11,7 +11,7 @@ import java.util.Deque;
  *
  * <p>That is only seconds of writes, while a snapshot of a large arc takes minutes, and restarts if
  * its log is discarded. So the log may grow as large as the arc for a member that needs it. For one
- * that is merely behind, perhaps because it has crashed, the leader waits as long as for a restart.
+ * that is merely behind, perhaps because it has crashed, all others wait as long as for a restart.
  */
 final class Compaction {
   /** Even a small arc retains this multiple of the limit during a snapshot or a planned absence. */

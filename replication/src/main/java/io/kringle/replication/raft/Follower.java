@@ -1,6 +1,7 @@
 package io.kringle.replication.raft;
 
 import io.kringle.common.io.Logs;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WritePressure;
 import io.kringle.replication.messages.LogMessage;
@@ -15,6 +16,7 @@ import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 
 /** Handles AppendEntries as a Raft follower (Ongaro, Ousterhout 2014, figure 2). */
@@ -32,6 +34,10 @@ public final class Follower {
   /** The leader has committed the verified entries up to this index. */
   private long committed;
 
+  /** The commit index in the leader's first message of this term. */
+  private OptionalLong firstCommit = OptionalLong.empty();
+
+  private boolean hasAskedForLog;
   private long round;
   private boolean replyDue;
 
@@ -55,10 +61,38 @@ public final class Follower {
   public void forgetTerm() {
     verified = 0;
     committed = 0;
-
+    firstCommit = OptionalLong.empty();
+    hasAskedForLog = false;
     round = 0;
     replica.lease.termEnded();
     replyDue = false;
+  }
+
+  /** Whether this replica lacks entries that were committed when its leader first reached it. */
+  public boolean isCatchingUp() {
+    return replica.commit() < firstCommit.orElse(0);
+  }
+
+  /** Whether it has those entries. Until the leader has reached it, that is unknown. */
+  public boolean hasCaughtUp() {
+    return firstCommit.isPresent() && !isCatchingUp();
+  }
+
+  /**
+   * Answers the first offer of a snapshot with the end of the log, if that log has just begun, and
+   * returns whether it did. A member that applies a split late had no replica of the new half when
+   * the leader asked, but now lacks only the entries after the split.
+   */
+  public boolean asksForLog(Peer leader) {
+    if (hasAskedForLog
+        || replica.log.last() > replica.log.base()
+        || !replica.hasAllRecords()
+        || replica.integrity() != Integrity.INTACT) {
+      return false;
+    }
+    hasAskedForLog = true;
+    reply(leader, false, replica.log.last(), 0);
+    return true;
   }
 
   private void append(Peer from, LogMessage.Append append) {
@@ -75,6 +109,9 @@ public final class Follower {
       return;
     }
     replica.followTime(append.time());
+    if (firstCommit.isEmpty()) {
+      firstCommit = OptionalLong.of(append.commit());
+    }
     replica.lease.grant(from, append.round(), append.lease());
     applier.compaction.keep(append.needed() == 0 ? Long.MAX_VALUE : append.needed());
     if (replica.isInstalling()) {

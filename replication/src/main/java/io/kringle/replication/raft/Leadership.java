@@ -410,7 +410,7 @@ public final class Leadership {
   public long oldestMatch() {
     long base = replica.log.base();
     return members.others().stream()
-        .filter(each -> !each.isInstallingSnapshot())
+        .filter(each -> each.snapshot.filter(SnapshotTransfer::isAccepted).isEmpty())
         .mapToLong(each -> each.match == 0 ? base : each.match)
         .filter(match -> match >= base)
         .min()

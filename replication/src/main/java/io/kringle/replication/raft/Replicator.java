@@ -228,7 +228,8 @@ final class Replicator {
         progress.snapshot.filter(SnapshotTransfer::isOffering).ifPresent(SnapshotTransfer::repeat);
       }
       beginSnapshot(progress);
-    } else if (progress.snapshot.isEmpty() && reply.index() >= progress.match) {
+    } else if (reply.index() >= progress.match && continuesWithLog(progress, reply.index())) {
+      progress.endSnapshot();
       progress.probeFrom(reply.index() + 1);
       if (progress.next > lastFor(progress)) {
         sendEmpty(progress);
@@ -240,6 +241,12 @@ final class Replicator {
       progress.probeFrom(progress.match + 1);
       progress.catchingUp = true;
     }
+  }
+
+  /** Whether a member whose log ends at {@code last} needs no snapshot, even if one is offered. */
+  private boolean continuesWithLog(MemberProgress progress, long last) {
+    return progress.snapshot.isEmpty()
+        || (progress.snapshot.get().isOffering() && last >= replica.log.base());
   }
 
   /**

@@ -19,7 +19,10 @@ public interface SnapshotTransfer {
   /** Whether the receiver has not answered the offer yet. */
   boolean isOffering();
 
-  /** Whether that message must be lost, whatever the receiver has replied to other messages. */
+  /** Whether the receiver has accepted the offer. */
+  boolean isAccepted();
+
+  /** Whether a sent message must be lost, whatever the receiver has replied to other messages. */
   boolean isOverdue();
 
   /** Whether a split or a log compaction has invalidated the transfer. */

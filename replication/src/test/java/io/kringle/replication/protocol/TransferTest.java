@@ -11,10 +11,12 @@ import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.Entry;
+import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -343,6 +345,79 @@ final class TransferTest {
     assertThat(cluster.node(0).groups())
         .as("the log is cut without further writes")
         .allMatch(group -> group.replica.log.last() - group.replica.log.base() < 10);
+  }
+
+  /** The other members split the arc of a dead one, once they no longer expect it back. */
+  @Test
+  void crashedMemberCatchesUpFromLogAfterItsArcWasSplit() {
+    Cluster.Node crashed = crashInLargeRing();
+    int arcs = cluster.leaders().size();
+    overwrite(RECORDS / 10);
+    cluster.run(CONFIG.replaceAfter().plusSeconds(5));
+    assertThat(cluster.leaders()).hasSizeGreaterThan(arcs);
+    overwrite(RECORDS / 5);
+
+    crashed.restart();
+    cluster.lost =
+        message -> message instanceof LogMessage.Append append && !append.entries().isEmpty();
+    cluster.run(Duration.ofSeconds(3));
+    cluster.lost = message -> false;
+    settle();
+
+    assertThat(sent()).isZero();
+  }
+
+  @Test
+  void returningMemberIsNotReadyUntilItHasTheLog() {
+    grow(3, ReplicationConfig.DEFAULT);
+    Cluster.Node crashed = cluster.node(1);
+    crashed.kill();
+    cluster.run(Duration.ofSeconds(1));
+    for (int i = 0; i < 12; i++) {
+      assertThat(cluster.node(0).put("key 0", i + "w".repeat(250_000)))
+          .isInstanceOf(Result.Ok.class);
+    }
+    Id id = Id.ofKey("key 0");
+    long missed = commitAt(cluster.node(0), id);
+
+    cluster.lost =
+        message ->
+            message instanceof LogMessage.Append append
+                && append.previous() > missed - 5
+                && append.entries().stream().anyMatch(entry -> entry.size() > 200_000);
+
+    crashed.restart();
+
+    BooleanSupplier isReady = crashed.replication::hasInitialReplicas;
+    assertThat(cluster.run(isReady, Duration.ofMinutes(2))).isFalse();
+    cluster.lost = message -> false;
+    assertThat(cluster.run(isReady, Duration.ofSeconds(10))).isTrue();
+    assertThat(commitAt(crashed, id)).isGreaterThanOrEqualTo(missed);
+  }
+
+  private static long commitAt(Cluster.Node node, Id id) {
+    return node.groups().stream()
+        .filter(group -> group.replica.range().contains(id))
+        .mapToLong(group -> group.replica.commit())
+        .sum();
+  }
+
+  @Test
+  void stopReportsRiskWhileAnotherVoterIsCatchingUp() {
+    grow(3, slowly(1_000));
+    Cluster.Node receiver = returnAfterTheLogWasCut(1);
+    runUntilSent(1);
+    Handover handover = cluster.node(0).replication.handover();
+    AtomicBoolean isPrepared = new AtomicBoolean();
+
+    cluster.node(0).later(Duration.ZERO, () -> handover.prepareRestart(() -> isPrepared.set(true)));
+
+    assertThat(cluster.run(isPrepared::get, Duration.ofMinutes(1))).isTrue();
+    assertThat(isInstalling(receiver)).isTrue();
+    assertThat(handover.stopRisks(false))
+        .singleElement()
+        .asString()
+        .contains("no up-to-date majority");
   }
 
   @Test

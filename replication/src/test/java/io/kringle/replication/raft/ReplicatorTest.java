@@ -50,6 +50,11 @@ final class ReplicatorTest {
     }
 
     @Override
+    public boolean isAccepted() {
+      return !isOffering();
+    }
+
+    @Override
     public boolean isOffering() {
       return false;
     }

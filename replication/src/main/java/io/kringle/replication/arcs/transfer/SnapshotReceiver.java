@@ -57,11 +57,14 @@ public record SnapshotReceiver(
       return;
     }
     replica.followTime(offer.time());
-    replica.whenSaved(() -> reply(from, offer.index(), offer.indexTerm()));
     boolean isOther =
         replica.isInstalling()
             ? !isInstallingAt(offer.index(), offer.indexTerm())
             : !isKnown(offer.index(), offer.indexTerm());
+    if (isOther && follower.asksForLog(from)) {
+      return;
+    }
+    replica.whenSaved(() -> reply(from, offer.index(), offer.indexTerm()));
     if (isOther && (offer.restart() || replica.cursor().isEmpty())) {
       begin(from, offer);
     }

@@ -109,6 +109,11 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
   }
 
   @Override
+  public boolean isAccepted() {
+    return stage == Stage.SENDING;
+  }
+
+  @Override
   public boolean isAwaiting() {
     return awaitedSince().isPresent();
   }
