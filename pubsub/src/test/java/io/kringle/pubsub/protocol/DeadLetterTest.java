@@ -60,12 +60,12 @@ class DeadLetterTest {
   @Test
   void memberThatReportsLosesNoAttemptsWhileTheRingRemembersItsFailure() {
     Cluster cluster = Cluster.fixed(1, 6);
+    cluster.presumedDead.add(cluster.nodes.get(1).peer.id());
     join(cluster, OPTIONS.retryDelay(Duration.ofMillis(20)), sequence -> false, 1);
     List<Consumer<Boolean>> begun = new ArrayList<>();
     workers.get(0).work = begun::add;
     publish(cluster, 1);
 
-    cluster.presumedDead.add(cluster.nodes.get(1).peer.id());
     cluster.run(20);
     cluster.presumedDead.clear();
     begun.get(0).accept(false);
