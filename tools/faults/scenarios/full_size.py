@@ -82,6 +82,9 @@ def run(ring):
     restarted.stop()
     relaunch(ring, restarted)
     application.run('lap', 'restart')
+    # The server has just got its leadership back, and the delays of that must not count for the next step.
+    time.sleep(30)
+    application.run('lap', 'after the restart')
 
     replaced.kill()
     shutil.rmtree(replaced.data)
