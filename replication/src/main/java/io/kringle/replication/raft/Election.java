@@ -34,6 +34,13 @@ public final class Election {
   private static final long MIN_WAIT_MILLIS = 150;
   private static final long MAX_WAIT_MILLIS = 400;
   private static final int MAX_DOUBLINGS = 3;
+
+  /**
+   * The extra time for the election that a leadership transfer starts. The successor has often just
+   * started, and is slow. A rival that won would hand over again, and stall the arc twice.
+   */
+  private static final long SUCCESSOR_WAIT_MILLIS = 1_000;
+
   private static final Duration PING_INTERVAL = Duration.ofMillis(300);
   private static final int PINGS = 3;
 
@@ -224,6 +231,10 @@ public final class Election {
     return wait << Math.min(attempts, MAX_DOUBLINGS);
   }
 
+  private long waitForVotes(boolean isTransfer) {
+    return (isTransfer ? SUCCESSOR_WAIT_MILLIS : 0) + randomWait();
+  }
+
   private void schedule(long millis) {
     schedule(Duration.ofMillis(millis));
   }
@@ -301,7 +312,7 @@ public final class Election {
     roles.beginTerm(RecoveryFence.termWithin(replica.generation(), replica.term() + 1 + skipped));
     stage = Stage.CANDIDATE;
     granted.clear();
-    schedule(randomWait());
+    schedule(waitForVotes(isReleased));
     long standing = replica.term();
     replica.whenSaved(
         () -> {
@@ -457,7 +468,7 @@ public final class Election {
     if (request.term() == replica.term() && free && mayVote() && isUpToDate(request)) {
       replica.voteFor(from);
       hasRestarted = false;
-      schedule(MAX_WAIT_MILLIS + randomWait());
+      schedule(MAX_WAIT_MILLIS + waitForVotes(request.released()));
       replica.whenSaved(() -> reply(from, request, true));
     } else {
       reply(from, request, false);

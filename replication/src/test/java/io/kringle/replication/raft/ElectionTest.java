@@ -288,6 +288,30 @@ final class ElectionTest {
   }
 
   @Test
+  void successorAcceptsVoteThatTakesOneSecond() {
+    here.follow(1, Optional.of(A));
+    inbox.received(A, new ElectionMessage.TimeoutNow(ARC, 1, 1));
+    here.save();
+    here.world.run(Duration.ofSeconds(1));
+    answer(B, false, 2);
+    assertThat(here.replica.isLeader()).isTrue();
+  }
+
+  @Test
+  void voterCampaignsOnlyAfterSlowSuccessorHasHadItsTime() {
+    here.follow(1, Optional.of(A));
+    inbox.received(
+        B,
+        new ElectionMessage.RequestVote(
+            ARC, Arc.CIRCLE, 1, 2, false, 0, 0, Optional.empty(), true));
+    assertThat(votesFor(B)).containsExactly(true);
+    here.world.run(Duration.ofMillis(1_400));
+    assertThat(requestsTo(A)).isEmpty();
+    here.world.run(Duration.ofMillis(400));
+    assertThat(requestsTo(A)).isNotEmpty();
+  }
+
+  @Test
   void restartedVoterWaitsMaximumLeaseTimeBeforeVoting() {
     here.replica.recover();
     ask(B, false, 1, 0, 0);
