@@ -55,8 +55,11 @@ final class RocksTables implements AutoCloseable {
   private static final Comparator<Change> ROW_ORDER =
       Comparator.comparing(Change::table).thenComparing(RocksTables::key, Keys.ORDER);
 
-  /** One in this many changed records is compared with the row that it replaces. */
-  private static final int SAMPLE_INTERVAL = 64;
+  /** At least one in this many changed records is compared with the row that it replaces. */
+  private static final int MAX_SAMPLE_INTERVAL = 64;
+
+  /** A few changes are sampled more densely, because each may have replaced a very large row. */
+  private static final int MIN_SAMPLES = 32;
 
   private final RocksTuning tuning;
   private final RocksDB database;
@@ -424,17 +427,17 @@ final class RocksTables implements AutoCloseable {
    * RocksDB itself learns that only in a compaction. Reads a sample from the disk.
    */
   long estimateShrinkage(List<Change> changes) throws RocksDBException {
+    int interval = Math.max(1, Math.min(MAX_SAMPLE_INTERVAL, changes.size() / MIN_SAMPLES));
     long bytes = 0;
     for (Change change : changes) {
-      if (change.table() == Table.RECORDS
-          && ThreadLocalRandom.current().nextInt(SAMPLE_INTERVAL) == 0) {
+      if (change.table() == Table.RECORDS && ThreadLocalRandom.current().nextInt(interval) == 0) {
         Bytes key = key(change);
         int before = database.get(family(Table.RECORDS), key.array(), Bytes.EMPTY.array());
         int after = change instanceof Change.Put put ? put.value().size() : -key.size();
         bytes += before == RocksDB.NOT_FOUND ? 0 : Math.max(0, before - after);
       }
     }
-    return bytes * SAMPLE_INTERVAL;
+    return bytes * interval;
   }
 
   /** The blob files, and those bytes in them that compactions have found to be obsolete. */

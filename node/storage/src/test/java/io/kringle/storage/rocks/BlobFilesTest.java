@@ -7,6 +7,7 @@ import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Id;
 import io.kringle.storage.StorageOptions;
+import io.kringle.storage.table.Change;
 import io.kringle.storage.table.Table;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.StepQueue;
@@ -15,7 +16,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -115,6 +118,19 @@ final class BlobFilesTest {
     storage.close();
     open();
     awaitSpace(storage.reclaimer(), false);
+  }
+
+  @Test
+  void estimateNoticesDeletesOfAFewVeryLargeRows() throws RocksDBException {
+    int rowBytes = 900 << 10;
+    List<Bytes> keys = IntStream.range(0, 20).mapToObj(row -> Bytes.utf8("large" + row)).toList();
+    Function<Bytes, List<Change>> puts =
+        value ->
+            keys.stream().<Change>map(key -> new Change.Put(Table.RECORDS, key, value)).toList();
+    storage.tables().write(puts.apply(Bytes.of(new byte[rowBytes])));
+
+    assertThat(storage.tables().estimateShrinkage(puts.apply(Bytes.of(new byte[10]))))
+        .isEqualTo(keys.size() * (rowBytes - 10L));
   }
 
   @Test
