@@ -33,7 +33,7 @@ public final class BackgroundReads {
   private static final long MIN_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
 
   /** A longer chunk has met a pause of the process, which says nothing about its cost. */
-  private static final long MAX_PAUSE_NANOS = Duration.ofMillis(250).toNanos();
+  private static final long MAX_COST_NANOS = Duration.ofMillis(250).toNanos();
 
   /** While other jobs run, each routine activity reads one chunk in this time. */
   private static final Duration ROUTINE_DELAY = Duration.ofSeconds(1);
@@ -44,6 +44,12 @@ public final class BackgroundReads {
 
     /** A periodic check. It must not slow the copy of a replica, or a backup. */
     ROUTINE
+  }
+
+  /** A submitted job, which can be cancelled. */
+  public interface Chunk extends Timer {
+    /** Returns how long the job ran, without its wait for a turn; zero until it has ended. */
+    Duration cost();
   }
 
   private final World world;
@@ -78,7 +84,7 @@ public final class BackgroundReads {
   }
 
   /** Does the same for a job that scans a view. Cancel it before closing the view. */
-  public <T> Timer submit(
+  public <T> Chunk submit(
       Priority priority, ArcStorage.View view, Function<Codec, T> job, Consumer<T> done) {
     Codec codec = codec();
     return enqueue(priority, read -> view.read(() -> job.apply(codec), read), done);
@@ -97,7 +103,7 @@ public final class BackgroundReads {
   }
 
   /** A backup asks for one page at a time, so routine jobs must not fill the gaps between them. */
-  private <T> Timer enqueue(Priority priority, Consumer<Consumer<T>> read, Consumer<T> done) {
+  private <T> Chunk enqueue(Priority priority, Consumer<Consumer<T>> read, Consumer<T> done) {
     Job<T> job = new Job<>(read, done);
     if (priority == Priority.NORMAL) {
       routineYieldsUntil = world.now() + ROUTINE_DELAY.toNanos();
@@ -128,11 +134,12 @@ public final class BackgroundReads {
     }
   }
 
-  private final class Job<T> implements Timer {
+  private final class Job<T> implements Chunk {
     private final Consumer<Consumer<T>> read;
     private final Consumer<T> done;
     private Timer delay = Timer.NONE;
     private boolean isCancelled;
+    private long costNanos;
 
     Job(Consumer<Consumer<T>> read, Consumer<T> done) {
       this.read = read;
@@ -146,11 +153,17 @@ public final class BackgroundReads {
 
     private void end(T result, long tookNanos) {
       isRunning = false;
-      freeAt = world.now() + Math.max(MIN_PAUSE_NANOS, Math.min(MAX_PAUSE_NANOS, tookNanos));
+      costNanos = Math.min(MAX_COST_NANOS, tookNanos);
+      freeAt = world.now() + Math.max(MIN_PAUSE_NANOS, costNanos);
       schedule();
       if (!isCancelled) {
         done.accept(result);
       }
+    }
+
+    @Override
+    public Duration cost() {
+      return Duration.ofNanos(costNanos);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.context.BackgroundReads.Priority;
 import io.kringle.replication.messages.RepairMessage;
 import java.time.Duration;
@@ -13,7 +14,12 @@ import org.junit.jupiter.api.Test;
 
 /** The long reads of a node share one budget. */
 class BackgroundBudgetTest {
-  private final Cluster cluster = new Cluster(1);
+  private Cluster cluster = new Cluster(1);
+
+  private void growWithFrequentAudits(Duration timeOfRead) {
+    cluster = new Cluster(1, ReplicationConfig.DEFAULT.withAuditEvery(Duration.ofSeconds(1)));
+    grow(timeOfRead);
+  }
 
   private void grow(Duration timeOfRead) {
     cluster.grow(3);
@@ -55,23 +61,47 @@ class BackgroundBudgetTest {
   }
 
   private void repeat(String name, Priority priority, List<String> turns) {
-    cluster
-        .node(0)
-        .replication
-        .node
-        .background
-        .submit(
-            priority,
-            (reader, codec) -> name,
-            result -> {
-              turns.add(result);
-              repeat(name, priority, turns);
-            });
+    repeat(cluster.node(0), name, priority, turns);
+  }
+
+  private void repeat(Cluster.Node node, String name, Priority priority, List<String> turns) {
+    node.replication.node.background.submit(
+        priority,
+        (reader, codec) -> name,
+        result -> {
+          turns.add(result);
+          repeat(node, name, priority, turns);
+        });
+  }
+
+  /** An empty arc takes one chunk, and a node has three arcs. */
+  @Test
+  void auditsTakeAboutOnePercentOfTheTime() {
+    growWithFrequentAudits(Duration.ofMillis(200));
+
+    assertThat(auditsOfEachArcIn(Duration.ofSeconds(600))).isBetween(10, 15);
   }
 
   @Test
-  void longAuditsAreRare() {
-    grow(Duration.ofMinutes(1));
+  void auditThatHasYieldedDoesNotPostponeTheNext() {
+    growWithFrequentAudits(Duration.ofMillis(1));
+    for (Cluster.Node node : cluster.live()) {
+      repeat(node, "snapshot", Priority.NORMAL, new ArrayList<>());
+    }
+
+    assertThat(auditsOfEachArcIn(Duration.ofSeconds(30))).isGreaterThan(10);
+  }
+
+  @Test
+  void pauseOfTheProcessDoesNotPostponeAuditsForHours() {
+    growWithFrequentAudits(Duration.ofMinutes(1));
+    cluster.run(Duration.ofMinutes(5));
+    cluster.live().forEach(node -> node.disk.cache.backgroundTime = Duration.ofMillis(1));
+
+    assertThat(auditsOfEachArcIn(Duration.ofMinutes(8))).isGreaterThan(10);
+  }
+
+  private int auditsOfEachArcIn(Duration time) {
     Set<Long> rounds = new HashSet<>();
     cluster.tap =
         message -> {
@@ -79,8 +109,7 @@ class BackgroundBudgetTest {
             rounds.add(report.round());
           }
         };
-    cluster.run(Duration.ofHours(1));
-
-    assertThat(rounds).hasSameSizeAs(cluster.leaders());
+    cluster.run(time);
+    return rounds.size() / cluster.leaders().size();
   }
 }

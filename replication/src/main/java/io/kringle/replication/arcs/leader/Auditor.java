@@ -31,11 +31,11 @@ final class Auditor {
   private static final Duration MIN_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * The mean pause after an audit, for each voter, in multiples of the time that its reading took.
-   * A node has about as many replicas as an arc has voters, and a reading works at most half of the
-   * time, so audits average at most 1.25 % of a processor at any size.
+   * The mean pause after an audit, for each voter, in multiples of the time that its reading
+   * worked. A node has about as many replicas as an arc has voters, so audits average at most 1.25
+   * % of a processor at any size.
    */
-  private static final int PAUSE_FACTOR = 40;
+  private static final int PAUSE_FACTOR = 80;
 
   private final Replica replica;
   private final ReplicationContext node;
@@ -44,7 +44,6 @@ final class Auditor {
   private final Map<Id, List<Long>> reports = new TreeMap<>();
   private Timer timer = Timer.NONE;
   private long round;
-  private Duration readingTime = Duration.ZERO;
   private boolean isOpen;
 
   Auditor(Replica replica, Leadership leadership, Audit local) {
@@ -62,7 +61,8 @@ final class Auditor {
   /** Adds jitter, so that a node's arcs are not audited simultaneously. */
   void scheduleNext() {
     isOpen = false;
-    long pause = readingTime.toMillis() * PAUSE_FACTOR * replica.configuration().voters().size();
+    int voters = replica.configuration().voters().size();
+    long pause = local.readingCost().toMillis() * PAUSE_FACTOR * voters;
     long mean = Math.max(node.config.auditEvery().toMillis(), pause);
     long wait = mean / 2 + node.world.random().nextLong(mean);
     timer = node.world.after(Duration.ofMillis(wait), this::audit);
@@ -98,6 +98,7 @@ final class Auditor {
 
   /** Gives the other members twice the time that this one has needed, if that is more. */
   private void awaitOthers() {
+    Duration readingTime = local.readingTime();
     if (readingTime.multipliedBy(2).compareTo(timeout()) > 0) {
       timer.cancel();
       timer = node.world.after(readingTime, this::judge);
@@ -107,9 +108,6 @@ final class Auditor {
   void onDigests(Peer from, RepairMessage.AuditReport report) {
     if (isOpen && report.round() == round && replica.configurations.applied().votes(from)) {
       reports.put(from.id(), report.digests());
-      if (from.equals(node.self())) {
-        readingTime = local.readingTime();
-      }
       boolean all =
           replica.configurations.applied().voters().stream()
               .allMatch(voter -> reports.containsKey(voter.id()) || node.isGone(voter));

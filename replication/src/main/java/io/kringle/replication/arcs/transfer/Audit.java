@@ -26,6 +26,7 @@ public final class Audit {
   private final BiConsumer<Peer, AuditReport> judge;
   private Optional<Reading> reading = Optional.empty();
   private Duration readingTime = Duration.ZERO;
+  private Duration readingCost = Duration.ZERO;
 
   /** {@code judge} receives the local digests while this node leads. */
   public Audit(
@@ -56,6 +57,11 @@ public final class Audit {
     return readingTime;
   }
 
+  /** Returns the part of {@link #readingTime} in which it neither paused nor yielded. */
+  public Duration readingCost() {
+    return readingCost;
+  }
+
   public void end() {
     reading.ifPresent(Reading::close);
     reading = Optional.empty();
@@ -79,7 +85,8 @@ public final class Audit {
     private final Arc arc = replica.range();
     private final ArcStorage.View view = replica.node.storage.view();
     private final Digests digests = new Digests(arc);
-    private Timer job = Timer.NONE;
+    private Optional<BackgroundReads.Chunk> job = Optional.empty();
+    private Duration cost = Duration.ZERO;
 
     Reading(long round) {
       this.round = round;
@@ -87,18 +94,20 @@ public final class Audit {
 
     void next(Optional<ArcStorage.RecordKey> after) {
       job =
-          replica.node.background.submit(
-              Priority.ROUTINE,
-              view,
-              codec -> hashChunk(after),
-              last -> {
-                if (last.isEmpty()) {
-                  readingTime = Duration.ofNanos(replica.node.world.now() - begunAt);
-                  finished(round, digests.sums());
-                } else {
-                  next(last);
-                }
-              });
+          Optional.of(
+              replica.node.background.submit(
+                  Priority.ROUTINE, view, codec -> hashChunk(after), this::hashed));
+    }
+
+    private void hashed(Optional<ArcStorage.RecordKey> last) {
+      cost = cost.plus(job.orElseThrow().cost());
+      if (last.isEmpty()) {
+        readingTime = Duration.ofNanos(replica.node.world.now() - begunAt);
+        readingCost = cost;
+        finished(round, digests.sums());
+      } else {
+        next(last);
+      }
     }
 
     /** Runs on another thread, which has the digests to itself meanwhile. */
@@ -111,7 +120,7 @@ public final class Audit {
     }
 
     void close() {
-      job.cancel();
+      job.ifPresent(Timer::cancel);
       view.close();
     }
   }
