@@ -79,7 +79,7 @@ class BackgroundBudgetTest {
   void auditsTakeAboutOnePercentOfTheTime() {
     growWithFrequentAudits(Duration.ofMillis(200));
 
-    assertThat(auditsOfEachArcIn(Duration.ofSeconds(600))).isBetween(10, 15);
+    assertThat(auditsOfEachArcIn(Duration.ofMinutes(10))).isBetween(10, 15);
   }
 
   @Test
