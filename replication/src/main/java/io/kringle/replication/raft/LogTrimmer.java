@@ -10,7 +10,9 @@ import java.util.Optional;
  *
  * <p>A member that accepts no data cannot advance past the next value in the log, so it never sees
  * the deletes that would free its space. The leader therefore truncates past such a member after a
- * delete. The member is then sent a snapshot, which begins by dropping its records.
+ * delete. The member is then sent a snapshot, which begins by dropping its records. That costs a
+ * large arc a replica for minutes, so the leader first waits for the disk to get space, unless the
+ * arc is rejecting writes.
  */
 final class LogTrimmer {
   /** An entry is kept this long after it was applied, for watches and for a change of leader. */
@@ -18,6 +20,9 @@ final class LogTrimmer {
 
   /** Bounds how often a member without space has to restart its snapshot. */
   private static final long RESYNC_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /** The leader waits a second for this much stored data, but no longer than for a restart. */
+  private static final long BYTES_PER_SECOND_OF_WAIT = 1 << 20;
 
   private final Replica replica;
 
@@ -33,6 +38,9 @@ final class LogTrimmer {
   private long lastRunAt;
   private long lastResyncAt;
 
+  /** When every member could last reach the deletes. */
+  private long unblockedAt;
+
   LogTrimmer(Replica replica) {
     this.replica = replica;
     // The recovered part of the log is not inspected: it may hold both data and deletes.
@@ -40,6 +48,7 @@ final class LogTrimmer {
     this.lastDelete = Long.MAX_VALUE;
     this.lastRunAt = replica.node.world.now();
     this.lastResyncAt = lastRunAt;
+    this.unblockedAt = lastRunAt;
   }
 
   void applied(long index, Entry entry) {
@@ -62,8 +71,10 @@ final class LogTrimmer {
     lastRunAt = now;
     long target = replica.node.isSpaceLow() ? Math.min(trimmable, lastData) : 0;
     trimmable = lastData;
-    if (now - lastResyncAt >= RESYNC_INTERVAL_NANOS
-        && members.filter(this::isBlocked).isPresent()) {
+    if (members.filter(this::isBlocked).isEmpty()) {
+      unblockedAt = now;
+    } else if (now - lastResyncAt >= RESYNC_INTERVAL_NANOS
+        && (!members.get().haveSpace() || now - unblockedAt >= waitNanos())) {
       lastResyncAt = now;
       target = Math.max(target, lastDelete);
     }
@@ -74,6 +85,12 @@ final class LogTrimmer {
   private boolean isBlocked(Quorum members) {
     return lastDelete > replica.log.base()
         && members.others().stream().anyMatch(each -> each.exhausted && each.match < lastDelete);
+  }
+
+  private long waitNanos() {
+    long seconds = replica.node.storage.storedBytes().orElse(0) / BYTES_PER_SECOND_OF_WAIT;
+    return Math.min(
+        Duration.ofSeconds(seconds).toNanos(), replica.node.config.stop().keepPlace().toNanos());
   }
 
   /** Returns the highest index that no member able to catch up from the log still needs. */

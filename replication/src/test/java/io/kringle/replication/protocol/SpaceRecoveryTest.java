@@ -133,4 +133,47 @@ final class SpaceRecoveryTest {
     delete(60);
     assertRecovers();
   }
+
+  /** Stores 20 MB, fills one disk, and deletes a key after a value that this disk rejects. */
+  private Cluster.Node blockMemberOfLargeRing() {
+    cluster.live().forEach(node -> node.disk.reportSize());
+    for (int i = 0; i < 80; i++) {
+      assertThat(put("k" + i, 250_000, Optional.empty()).isOk()).isTrue();
+    }
+    Cluster.Node full = cluster.node(2);
+    full.disk.level(SpaceLevel.FULL);
+    cluster.run(RECOVERY);
+    assertThat(put("k0", 1, Optional.empty()).isOk()).isTrue();
+    delete(1);
+    return full;
+  }
+
+  private boolean dropsRecordsWithin(Cluster.Node node, Duration time) {
+    return cluster.run(
+        () -> node.groups().stream().anyMatch(group -> group.replica.isInstalling()), time);
+  }
+
+  @Test
+  void largeReplicaSurvivesAShortLackOfSpace() {
+    Cluster.Node full = blockMemberOfLargeRing();
+    assertThat(dropsRecordsWithin(full, Duration.ofSeconds(15))).isFalse();
+
+    full.disk.level(SpaceLevel.OK);
+
+    assertThat(dropsRecordsWithin(full, Duration.ofMinutes(10))).isFalse();
+    assertRecovers();
+  }
+
+  @Test
+  void largeReplicaIsReplacedIfItsDiskStaysFull() {
+    assertThat(dropsRecordsWithin(blockMemberOfLargeRing(), Duration.ofMinutes(1))).isTrue();
+  }
+
+  @Test
+  void largeReplicaIsReplacedAtOnceIfTheArcRejectsWrites() {
+    Cluster.Node full = blockMemberOfLargeRing();
+    cluster.node(1).disk.level(SpaceLevel.LOW);
+
+    assertThat(dropsRecordsWithin(full, Duration.ofSeconds(12))).isTrue();
+  }
 }
