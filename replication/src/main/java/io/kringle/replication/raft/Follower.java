@@ -13,6 +13,7 @@ import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Arc;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Peer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,9 @@ import org.slf4j.Logger;
 /** Handles AppendEntries as a Raft follower (Ongaro, Ousterhout 2014, figure 2). */
 public final class Follower {
   private static final Logger LOG = Logs.get(Follower.class);
+
+  /** A leader repeats its offer of a snapshot until the request for its log has arrived. */
+  private static final long LOG_REQUEST_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final Replica replica;
   private final RoleTransitions roles;
@@ -37,7 +41,7 @@ public final class Follower {
   /** The commit index in the leader's first message of this term. */
   private OptionalLong firstCommit = OptionalLong.empty();
 
-  private boolean hasAskedForLog;
+  private OptionalLong askedForLogAt = OptionalLong.empty();
   private long round;
   private boolean replyDue;
 
@@ -62,7 +66,7 @@ public final class Follower {
     verified = 0;
     committed = 0;
     firstCommit = OptionalLong.empty();
-    hasAskedForLog = false;
+    askedForLogAt = OptionalLong.empty();
     round = 0;
     replica.lease.termEnded();
     replyDue = false;
@@ -79,18 +83,19 @@ public final class Follower {
   }
 
   /**
-   * Answers the first offer of a snapshot with the end of the log, if that log has just begun, and
+   * Answers the first offers of a snapshot with the end of the log, if that log has just begun, and
    * returns whether it did. A member that applies a split late had no replica of the new half when
    * the leader asked, but now lacks only the entries after the split.
    */
   public boolean asksForLog(Peer leader) {
-    if (hasAskedForLog
+    long now = replica.node.world.now();
+    if (now - askedForLogAt.orElse(now) >= LOG_REQUEST_NANOS
         || replica.log.last() > replica.log.base()
         || !replica.hasAllRecords()
         || replica.integrity() != Integrity.INTACT) {
       return false;
     }
-    hasAskedForLog = true;
+    askedForLogAt = OptionalLong.of(askedForLogAt.orElse(now));
     reply(leader, false, replica.log.last(), 0);
     return true;
   }

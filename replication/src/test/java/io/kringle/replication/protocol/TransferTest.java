@@ -17,7 +17,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** A member that the log does not reach gets every record once, whatever comes between. */
@@ -347,9 +349,11 @@ final class TransferTest {
         .allMatch(group -> group.replica.log.last() - group.replica.log.base() < 10);
   }
 
-  /** The other members split the arc of a dead one, once they no longer expect it back. */
-  @Test
-  void crashedMemberCatchesUpFromLogAfterItsArcWasSplit() {
+  /**
+   * The other members split the arc of a dead one, once they no longer expect it back. It returns
+   * slowly, so that it is offered a snapshot of the new half before it has applied the split.
+   */
+  private void returnAfterSplit(Predicate<Object> isLost) {
     Cluster.Node crashed = crashInLargeRing();
     int arcs = cluster.leaders().size();
     overwrite(RECORDS / 10);
@@ -359,11 +363,42 @@ final class TransferTest {
 
     crashed.restart();
     cluster.lost =
-        message -> message instanceof LogMessage.Append append && !append.entries().isEmpty();
+        message ->
+            isLost.test(message)
+                || (message instanceof LogMessage.Append append && !append.entries().isEmpty());
     cluster.run(Duration.ofSeconds(3));
-    cluster.lost = message -> false;
+    cluster.lost = isLost::test;
     settle();
+  }
 
+  @Test
+  void crashedMemberCatchesUpFromLogAfterItsArcWasSplit() {
+    returnAfterSplit(message -> false);
+
+    assertThat(sent()).isZero();
+  }
+
+  @Test
+  void repeatedOfferDoesNotOvertakeTheRequestForTheLog() {
+    AtomicBoolean hasAsked = new AtomicBoolean();
+    AtomicLong offeredArc = new AtomicLong();
+    AtomicLong laterOffers = new AtomicLong();
+    returnAfterSplit(
+        message -> {
+          if (message instanceof SnapshotMessage.InstallSnapshot offer) {
+            offeredArc.set(offer.arc());
+            laterOffers.addAndGet(hasAsked.get() ? 1 : 0);
+          }
+          boolean isRequest =
+              message instanceof LogMessage.AppendReply reply
+                  && reply.arc() == offeredArc.get()
+                  && !reply.accepted()
+                  && reply.index() != LogMessage.AppendReply.NOTHING;
+          hasAsked.compareAndSet(false, isRequest);
+          return isRequest && laterOffers.get() < 2;
+        });
+
+    assertThat(laterOffers).hasValueGreaterThanOrEqualTo(2);
     assertThat(sent()).isZero();
   }
 
