@@ -35,6 +35,7 @@ import io.kringle.replication.raft.Replica;
 import io.kringle.replication.raft.RoleTransitions;
 import io.kringle.replication.raft.SkippedArc;
 import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
@@ -389,6 +390,15 @@ public final class RaftGroup implements RoleTransitions {
     }
     applier.commitTo(last);
     return replica.isAlive() && replica.applied() >= last;
+  }
+
+  /** Splits after {@link #applyAll}, without the other members, and returns whether it did. */
+  boolean splitAlone(Id at) {
+    if (replica.log.last() > replica.commit()) {
+      replica.truncateFrom(replica.commit() + 1);
+    }
+    replica.append(new Entry.Split(replica.term(), at));
+    return applyAll();
   }
 
   /** Stops taking part, but leaves the records for another replica of the arc. */

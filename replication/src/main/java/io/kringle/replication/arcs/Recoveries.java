@@ -1,6 +1,7 @@
 package io.kringle.replication.arcs;
 
 import io.kringle.RecoveryConsent;
+import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -18,11 +19,16 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -132,7 +138,7 @@ public final class Recoveries {
         survey.consent() == RecoveryConsent.LOSE_RECORDS
             || (survey.consent() == RecoveryConsent.LOSE_WRITES && found.complete());
     if (isEnough && found.obstacles().isEmpty()) {
-      forceRecovery(group, found, answers.highestGeneration(), survey.done());
+      forceRecovery(group, found, answers, survey.done());
     } else {
       survey.done().accept(Result.ok(found));
     }
@@ -140,7 +146,7 @@ public final class Recoveries {
 
   /** Treats the whole log as committed: no majority is left that could decide otherwise. */
   private void forceRecovery(
-      RaftGroup group, Recovery found, long generation, Consumer<Result<Recovery>> done) {
+      RaftGroup group, Recovery found, RecoverySurvey answers, Consumer<Result<Recovery>> done) {
     Replica replica = group.replica;
     LOG.warn(
         "Recovering {} from this replica alone, because the majority is lost. Its Raft log ends at"
@@ -150,7 +156,10 @@ public final class Recoveries {
         found.lastIndex(),
         found.lastTerm(),
         replica.configuration());
-    if (!group.applyAll()) {
+    long generation = answers.highestGeneration();
+    List<Arc> continued = answers.continuedElsewhere();
+    List<RaftGroup> parts = group.applyAll() ? splitAround(group, continued) : List.of();
+    if (parts.isEmpty()) {
       done.accept(
           Result.failed(
               Failure.Kind.UNAVAILABLE,
@@ -159,6 +168,40 @@ public final class Recoveries {
                   + " replica"));
       return;
     }
+    Map<Boolean, List<RaftGroup>> byContinued =
+        parts.stream()
+            .collect(
+                Collectors.partitioningBy(
+                    part -> continued.stream().anyMatch(part.replica.range()::overlaps)));
+    byContinued.get(true).forEach(part -> part.setAsideLostWrites(OptionalLong.empty()));
+    Function<RaftGroup, Async<Recovery>> recover =
+        part -> stored -> continueAlone(part, found, generation, stored);
+    Async.all(byContinued.get(false), parts.size(), recover)
+        .map(all -> found.asRecovered())
+        .start(done);
+  }
+
+  /** Splits a replica at the ends of some ranges, and returns its parts; none if that fails. */
+  private List<RaftGroup> splitAround(RaftGroup whole, List<Arc> ranges) {
+    List<RaftGroup> parts = new ArrayList<>(List.of(whole));
+    for (Id end : ranges.stream().flatMap(range -> Stream.of(range.from(), range.to())).toList()) {
+      Optional<RaftGroup> part =
+          parts.stream().filter(each -> each.replica.range().canSplit(end)).findFirst();
+      if (part.isPresent()) {
+        if (!part.get().splitAlone(end)) {
+          return List.of();
+        }
+        groups.values().stream()
+            .filter(each -> each.replica.range().from().equals(end))
+            .forEach(parts::add);
+      }
+    }
+    return parts;
+  }
+
+  private void continueAlone(
+      RaftGroup group, Recovery found, long generation, Consumer<Result<Recovery>> done) {
+    Replica replica = group.replica;
     Configuration alone =
         replica
             .configuration()
@@ -175,7 +218,7 @@ public final class Recoveries {
         replica.meta().recovered(alone),
         batch,
         true,
-        result -> done.accept(result.map(stored -> found.asRecovered())));
+        result -> done.accept(result.map(stored -> found)));
     node.doubts.clear(alone.arc());
     node.counters.recovered++;
     node.world.report(

@@ -6,6 +6,7 @@ import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.messages.RecoveryMessage.ReplicaInfo;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.RecoveryFence;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
@@ -32,6 +33,8 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
   static ReplicaInfo replicaInfo(RaftGroup group) {
     return new ReplicaInfo(
         group.replica.arc,
+        group.replica.range().from(),
+        group.replica.range().to(),
         group.replica.generation(),
         group.replica.term(),
         group.replica.log.last(),
@@ -124,10 +127,29 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
         .reduce(group.replica.generation(), Math::max);
   }
 
+  /** Returns the ranges of later lineages, which a recovery must leave to them. */
+  List<Arc> continuedElsewhere() {
+    ReplicaInfo own = replicaInfo(group);
+    return answers.stream()
+        .flatMap(answer -> answer.replicas().stream())
+        .filter(held -> continuesPart(held, own))
+        .map(ReplicaInfo::range)
+        .distinct()
+        .toList();
+  }
+
+  /** Such a replica is no obstacle, because the other ids may have no replica but the own one. */
+  private static boolean continuesPart(ReplicaInfo held, ReplicaInfo own) {
+    return own.complete()
+        && hasRecords(held)
+        && RecoveryFence.lineage(held.generation()) > RecoveryFence.lineage(own.generation())
+        && !held.range().covers(own.range());
+  }
+
   /** Reports a replica of the same ids from which the arc should be recovered instead. */
   private static Optional<String> better(Response answer, ReplicaInfo own) {
     return answer.replicas().stream()
-        .filter(held -> isBetter(held, own))
+        .filter(held -> isBetter(held, own) && !continuesPart(held, own))
         .findFirst()
         .map(
             held ->

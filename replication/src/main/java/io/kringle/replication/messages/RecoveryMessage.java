@@ -5,6 +5,7 @@ import io.kringle.replication.Integrity;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RecoveryFence;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.List;
 
@@ -30,6 +31,7 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
   /**
    * The state of one replica, in a {@link SurveyReply}.
    *
+   * @param from the first id of its range, which ends before {@code to}
    * @param generation of its newest configuration
    * @param complete whether it has all records up to {@code lastIndex}
    * @param recordsIndex the entry up to which it has records throughout its range, perhaps with
@@ -38,6 +40,8 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
    */
   record ReplicaInfo(
       long arc,
+      Id from,
+      Id to,
       long generation,
       long term,
       long lastIndex,
@@ -52,6 +56,10 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
       Ranges.notNegative("the last index", lastIndex);
       Ranges.notNegative("the last term", lastTerm);
       Ranges.notNegative("an index", recordsIndex);
+    }
+
+    public Arc range() {
+      return new Arc(from, to);
     }
   }
 

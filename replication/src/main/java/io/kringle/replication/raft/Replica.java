@@ -230,7 +230,7 @@ public final class Replica implements Journal.Writer {
     append(entry, Bytes.of(node.codec.encode(entry)));
   }
 
-  void truncateFrom(long index) {
+  public void truncateFrom(long index) {
     if (index <= commit) {
       throw new IllegalStateException(
           this

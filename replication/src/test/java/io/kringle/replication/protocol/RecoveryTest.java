@@ -7,6 +7,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcHealth;
+import io.kringle.replication.Backups;
 import io.kringle.replication.Integrity;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationConfig;
@@ -17,11 +18,13 @@ import io.kringle.replication.arcs.RecoverySurvey;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.spi.RestorePlan;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -221,7 +224,17 @@ class RecoveryTest {
     Peer other = new Peer(Id.ofKey("other"), new Endpoint("10.0.0.9", 9), 9);
     RecoveryMessage.ReplicaInfo newer =
         new RecoveryMessage.ReplicaInfo(
-            99, group.replica.generation() + 1, 1, 1, 1, true, 1, Integrity.INTACT, false);
+            99,
+            Id.ZERO,
+            Id.ZERO,
+            group.replica.generation() + 1,
+            1,
+            1,
+            1,
+            true,
+            1,
+            Integrity.INTACT,
+            false);
 
     Recovery found =
         new RecoverySurvey(group, List.of(new RecoverySurvey.Response(other, List.of(newer))))
@@ -232,6 +245,75 @@ class RecoveryTest {
             each -> each.contains("newer list of the members") && each.contains(other.toString()));
   }
 
+  /** Old copies of disks may resume one half of an arc, while the other has only this replica. */
+  @Test
+  void recoversTheRestOfAnArcWhoseMiddleHasContinuedElsewhere() {
+    grow(3);
+    killForGood(cluster.node(1), cluster.node(2));
+    cluster.node(1).restartWithEmptyDisk();
+    cluster.run(Duration.ofSeconds(2));
+    Cluster.Node last = cluster.node(0);
+    Replica own =
+        last.groups().stream()
+            .map(group -> group.replica)
+            .max(Comparator.comparing(replica -> keysIn(replica.range()).size()))
+            .orElseThrow();
+    List<String> keys = keysIn(own.range());
+    Arc middle = new Arc(Id.ofKey(keys.get(2)), Id.ofKey(keys.get(4)));
+    answerSurveysWithLaterLineage(last, middle);
+
+    Recovery recovery = found(last.recover(own.arc, RecoveryConsent.LOSE_WRITES));
+
+    assertThat(recovery.recovered()).isTrue();
+    assertThat(keys.stream().filter(key -> !middle.contains(Id.ofKey(key))))
+        .hasSizeGreaterThan(2)
+        .allMatch(key -> Outcomes.valueOf(last.get(key)).value().isPresent());
+    assertThat(last.groups()).noneMatch(group -> group.replica.range().overlaps(middle));
+    assertThat(last.replication.backups().setAside().values())
+        .singleElement()
+        .isEqualTo(new Backups.SetAside(middle, false));
+  }
+
+  private static List<String> keysIn(Arc range) {
+    return IntStream.range(0, RECORDS)
+        .mapToObj(i -> "key " + i)
+        .filter(key -> range.contains(Id.ofKey(key)))
+        .sorted(Comparator.comparing(key -> Id.ofKey(key).minus(range.from())))
+        .toList();
+  }
+
+  private void answerSurveysWithLaterLineage(Cluster.Node asker, Arc range) {
+    long generation = RecoveryFence.lastOfLineage(0) + 1;
+    RecoveryMessage.ReplicaInfo later =
+        new RecoveryMessage.ReplicaInfo(
+            99,
+            range.from(),
+            range.to(),
+            generation,
+            generation,
+            1,
+            1,
+            true,
+            1,
+            Integrity.INTACT,
+            false);
+    cluster.lost =
+        message -> {
+          if (message instanceof RecoveryMessage.Survey survey) {
+            RecoveryMessage reply =
+                new RecoveryMessage.SurveyReply(
+                    survey.arc(),
+                    survey.generation(),
+                    survey.term(),
+                    survey.number(),
+                    List.of(later));
+            asker.later(
+                Duration.ZERO, () -> asker.replication.received(cluster.node(1).peer, reply));
+          }
+          return message instanceof RecoveryMessage.Survey;
+        };
+  }
+
   /** A learner hears nothing of the voters, but may have the best replica. */
   @Test
   void votersThatReportDamageAreNoAvailableMajority() {
@@ -240,7 +322,17 @@ class RecoveryTest {
     Replica own = group.replica;
     RecoveryMessage.ReplicaInfo damaged =
         new RecoveryMessage.ReplicaInfo(
-            own.arc, own.generation(), own.term(), 1, 1, true, 1, Integrity.DAMAGED, false);
+            own.arc,
+            own.range().from(),
+            own.range().to(),
+            own.generation(),
+            own.term(),
+            1,
+            1,
+            true,
+            1,
+            Integrity.DAMAGED,
+            false);
     List<RecoverySurvey.Response> answers =
         Stream.of(1, 2)
             .map(other -> new RecoverySurvey.Response(cluster.node(other).peer, List.of(damaged)))
