@@ -27,7 +27,8 @@ public interface TaskPerformer {
 
   /**
    * Returns the time since the attempt's handler started, which is zero while it waits for a
-   * thread; empty if the handler starts within {@link #perform}.
+   * thread, and while its outcome is on the way; empty if the handler starts within {@link
+   * #perform}.
    */
   default Optional<Duration> sinceStart(Run run) {
     return Optional.empty();

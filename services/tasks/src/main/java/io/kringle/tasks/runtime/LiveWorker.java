@@ -214,8 +214,8 @@ final class LiveWorker implements Registration {
 
     @Override
     public Optional<Duration> sinceStart(TaskPerformer.Run run) {
-      return Optional.ofNullable(running.get(run.token()))
-          .map(attempt -> attempt.context.sinceStart());
+      Attempt attempt = running.get(run.token());
+      return Optional.of(attempt == null ? Duration.ZERO : attempt.context.sinceStart());
     }
 
     @Override

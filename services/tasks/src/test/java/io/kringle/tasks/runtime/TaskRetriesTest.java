@@ -251,6 +251,22 @@ final class TaskRetriesTest {
   }
 
   @Test
+  void attemptThatEndsJustBeforeItsTimeoutIsCheckedDoesNotTimeOut() {
+    CompletableFuture<Optional<?>> result = new CompletableFuture<>();
+    work(context -> result);
+    String id = enqueue(TaskOptions.DEFAULT.maxAttempts(1).timeout("2s"));
+    ring.await(() -> !attempts.isEmpty(), HOUR);
+    ring.run(Duration.ofMillis(1_800));
+    assertThat(attempts.get(0).heartbeat()).isTrue();
+
+    ring.pause(worker, Duration.ofMillis(400));
+    ring.run(Duration.ofMillis(300));
+    result.completeExceptionally(new NonRetryableException("burnt"));
+
+    assertThat(awaitDeath(id).reason()).isEqualTo("burnt");
+  }
+
+  @Test
   void aHeartbeatReportsACancellation() {
     TaskContext attempt = startEndlessAttempt();
     get(queue.cancel(attempt.key()));
