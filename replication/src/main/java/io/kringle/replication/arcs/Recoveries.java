@@ -27,7 +27,6 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
@@ -168,17 +167,17 @@ public final class Recoveries {
                   + " replica"));
       return;
     }
-    Map<Boolean, List<RaftGroup>> byContinued =
-        parts.stream()
-            .collect(
-                Collectors.partitioningBy(
-                    part -> continued.stream().anyMatch(part.replica.range()::overlaps)));
-    byContinued.get(true).forEach(part -> part.setAsideLostWrites(OptionalLong.empty()));
+    List<RaftGroup> rest = new ArrayList<>();
+    for (RaftGroup part : parts) {
+      if (continued.stream().anyMatch(part.replica.range()::overlaps)) {
+        part.setAsideLostWrites(OptionalLong.empty());
+      } else {
+        rest.add(part);
+      }
+    }
     Function<RaftGroup, Async<Recovery>> recover =
         part -> stored -> continueAlone(part, found, generation, stored);
-    Async.all(byContinued.get(false), parts.size(), recover)
-        .map(all -> found.asRecovered())
-        .start(done);
+    Async.all(rest, parts.size(), recover).map(all -> found.asRecovered()).start(done);
   }
 
   /** Splits a replica at the ends of some ranges, and returns its parts; none if that fails. */
