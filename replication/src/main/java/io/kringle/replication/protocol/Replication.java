@@ -323,6 +323,13 @@ public final class Replication {
     return initialReplicas.isComplete();
   }
 
+  /** Whether a group counts on this node as a voter, although it lacks the group's records. */
+  public boolean lacksRecords() {
+    return groups.all().stream()
+        .map(group -> group.replica)
+        .anyMatch(each -> each.configuration().votes(node.self()) && !each.hasAllRecords());
+  }
+
   /** Returns the setting {@code replicas}. */
   public int replicas() {
     return node.config.replicas();

@@ -200,6 +200,11 @@ public final class MemberHealth extends HealthCheck implements RingListener {
       report.problem(
           Finding.NODE_STARTING,
           "the node does not yet hold all the arcs (key ranges) that belong on it");
+    } else if (replication.lacksRecords()) {
+      // A rolling update that trusts readiness must not stop a second replica now.
+      report.problem(
+          Finding.REPLICAS_CATCHING_UP,
+          "a replica on this node is being copied again, so its keys have one copy fewer");
     }
     replication.unavailableArcs().stream()
         .filter(arc -> arc.isOverdue() || !hasSettled)

@@ -66,6 +66,30 @@ final class MemberHealthTest {
   }
 
   @Test
+  void runningNodeIsNotReadyWhileItsReplicaIsCopiedAgain() {
+    VirtualRing ring = new VirtualRing(3, Map.of("replication.transfer.bytes-per-second", 50_000));
+    assertThat(health(ring, 2).isReady()).isTrue();
+    ring.simulation().network().partition(List.of(ring.id(0), ring.id(1)), List.of(ring.id(2)));
+    ring.run(30);
+    // More than the log that is kept for an absent member.
+    for (int i = 0; i < 100; i++) {
+      ring.put("key", i + "v".repeat(250_000));
+    }
+    ring.simulation().network().heal();
+
+    assertThat(
+            ring.simulation()
+                .runUntil(ring.stack(2).replication()::lacksRecords, VirtualRing.LIMIT))
+        .isTrue();
+    assertThat(health(ring, 2).isReady()).isFalse();
+    assertThat(health(ring, 2).problems()).singleElement().asString().contains("copied again");
+    assertThat(health(ring, 0).isReady()).isTrue();
+
+    ring.run(60);
+    assertThat(health(ring, 2).isReady()).isTrue();
+  }
+
+  @Test
   void fewerReplicasThanConfiguredAreAWarning() {
     assertThat(health(new VirtualRing(3, Map.of("replicas", 5)), 0).warnings())
         .containsExactly(
