@@ -24,45 +24,63 @@ final class ArcRecoveries {
   private static final Duration DELAY = Duration.ofSeconds(30);
 
   /** Longer than a recovery takes, so that two never run at the same time. */
-  private static final Duration COMMAND_INTERVAL = Duration.ofSeconds(3);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
   private final RingContext context;
-  private int issued;
+
+  /** Whether a command was issued since the last poll, and so may still be running. */
+  private boolean isBusy;
+
+  private record Command(SimulatedMachine member, UnavailableArc arc) {}
 
   ArcRecoveries(RingContext context) {
     this.context = context;
   }
 
   void begin() {
-    context.after(DELAY, () -> context.every(COMMAND_INTERVAL, this::poll));
+    context.after(DELAY, () -> context.every(POLL_INTERVAL, this::poll));
   }
 
   /** Visits the replicas of the arcs that any node reports as blocked; all but the best refuse. */
   private void poll() {
+    if (isBusy) {
+      isBusy = false;
+      return;
+    }
     Set<Long> blocked =
         context.fleet().awake().stream()
             .flatMap(ArcRecoveries::unavailable)
             .filter(arc -> arc.isBlocked() && arc.duration().compareTo(DELAY) >= 0)
             .map(UnavailableArc::number)
             .collect(Collectors.toSet());
-    List<Runnable> commands = new ArrayList<>();
+    List<Command> commands = new ArrayList<>();
     for (SimulatedMachine member : context.fleet().awake()) {
       unavailable(member)
           .filter(arc -> blocked.contains(arc.number()))
-          .forEach(arc -> commands.add(() -> recover(member, arc)));
+          .forEach(arc -> commands.add(new Command(member, arc)));
     }
-    if (!commands.isEmpty()) {
-      commands.get(issued++ % commands.size()).run();
-    }
+    runInTurn(commands);
   }
 
   private static Stream<UnavailableArc> unavailable(SimulatedMachine member) {
     return member.stack().replication().unavailableArcs().stream();
   }
 
-  private void recover(SimulatedMachine member, UnavailableArc arc) {
+  /** Runs one command after another, as {@code arc recover --all} does. */
+  private void runInTurn(List<Command> commands) {
+    if (commands.isEmpty()) {
+      return;
+    }
+    SimulatedMachine member = commands.get(0).member();
+    UnavailableArc arc = commands.get(0).arc();
+    List<Command> rest = commands.subList(1, commands.size());
+    if (member.running().isEmpty()) {
+      runInTurn(rest);
+      return;
+    }
+    isBusy = true;
     Kringle node = member.running().orElseThrow().kringle();
-    context.onSuccess(
+    context.onOutcome(
         node.recover(
             HexFormat.of().toHexDigits(arc.number()),
             context.losses().isConsulted()
@@ -73,7 +91,11 @@ final class ArcRecoveries {
             context.log(
                 "the simulated operator recovers the key range %s, which lost its majority, from the replica on %s"
                     .formatted(arc.arc(), member));
+            runInTurn(rest.stream().filter(each -> each.arc().number() != arc.number()).toList());
+          } else {
+            runInTurn(rest);
           }
-        });
+        },
+        failure -> runInTurn(rest));
   }
 }
