@@ -1,5 +1,6 @@
 package io.kringle.replication;
 
+import io.kringle.ring.Arc;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  * @param lastTerm term of that entry
  * @param complete whether the replica has all records up to that entry
  * @param members the state of each member, including this node
+ * @param continued the ranges of other arcs that have taken over a part of this one
  * @param obstacles the reasons against recovering the arc here; empty if there are none
  * @param recovered whether the arc was recovered
  */
@@ -23,16 +25,18 @@ public record Recovery(
     long lastTerm,
     boolean complete,
     List<Member> members,
+    List<Arc> continued,
     List<String> obstacles,
     boolean recovered)
     implements Message {
   public Recovery {
     members = List.copyOf(members);
+    continued = List.copyOf(continued);
     obstacles = List.copyOf(obstacles);
   }
 
   public Recovery asRecovered() {
-    return new Recovery(arc, lastIndex, lastTerm, complete, members, obstacles, true);
+    return new Recovery(arc, lastIndex, lastTerm, complete, members, continued, obstacles, true);
   }
 
   /** Returns this result, with the obstacles of an earlier replica if it has some itself. */
@@ -41,7 +45,7 @@ public record Recovery(
         Stream.concat(refused.obstacles.stream(), obstacles.stream()).distinct().toList();
     return obstacles.isEmpty()
         ? this
-        : new Recovery(arc, lastIndex, lastTerm, complete, members, all, recovered);
+        : new Recovery(arc, lastIndex, lastTerm, complete, members, continued, all, recovered);
   }
 
   /** A member of the arc's group, with a description of its replica. */

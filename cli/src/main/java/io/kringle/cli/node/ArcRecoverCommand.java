@@ -202,6 +202,14 @@ final class ArcRecoverCommand implements Callable<Integer> {
       text.append(LineWrapper.lines(label, INDENT + 2, "  ", fields));
       label = " ".repeat(INDENT);
     }
+    for (IdRange other : recovery.continued()) {
+      List<String> fields =
+          List.of(
+              other.from(),
+              "to " + other.to(),
+              "another arc continues it; recovery sets this replica's part aside");
+      text.append(LineWrapper.lines("except   ", INDENT, "  ", fields));
+    }
     return text.append(verdict(recovery)).toString().stripTrailing();
   }
 

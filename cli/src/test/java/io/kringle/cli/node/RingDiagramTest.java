@@ -160,6 +160,8 @@ class RingDiagramTest {
             "{\"arc\": {"
                 + bounds
                 + ", \"records\": 10},  \"lastIndex\": 5, \"lastTerm\": 3,"
+                + " \"continued\": [{\"from\": \"%s\", \"to\": \"%s\"}],"
+                    .formatted("a".repeat(40), "b".repeat(40))
                 + members
                 + "}");
 

@@ -81,6 +81,7 @@ final class NodeInfos {
         found.members().stream()
             .map(each -> new ArcRecovery.Member(member(each.peer()), each.state()))
             .toList(),
+        found.continued().stream().map(ArcBacklog::range).toList(),
         found.obstacles(),
         found.recovered());
   }

@@ -375,7 +375,8 @@ public final class RaftGroup implements RoleTransitions {
   /**
    * Steps down and applies the log, which an operator has declared committed, and returns whether
    * that has left this replica in place. An uncommitted merge is dropped, because the other arc may
-   * have been recovered already. No data follows it.
+   * have been recovered already, and so is a resumption, which the recovery replaces. No data
+   * follows either.
    */
   boolean applyAll() {
     follow(replica.term(), Optional.empty());
@@ -384,8 +385,7 @@ public final class RaftGroup implements RoleTransitions {
       applier.applyCommitted();
     }
     long last = replica.commit();
-    while (last < replica.log.last()
-        && !(replica.log.entry(last + 1) instanceof Entry.CommitMerge)) {
+    while (last < replica.log.last() && !replica.log.entry(last + 1).endsLog()) {
       last++;
     }
     applier.commitTo(last);

@@ -156,7 +156,7 @@ public final class Recoveries {
         found.lastTerm(),
         replica.configuration());
     long generation = answers.highestGeneration();
-    List<Arc> continued = answers.continuedElsewhere();
+    List<Arc> continued = found.continued();
     List<RaftGroup> parts = group.applyAll() ? splitAround(group, continued) : List.of();
     if (parts.isEmpty()) {
       done.accept(

@@ -5,6 +5,7 @@ import io.kringle.replication.Recovery;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.messages.RecoveryMessage.ReplicaInfo;
 import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -64,6 +65,7 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
         own.lastTerm(),
         own.complete(),
         now.members().stream().map(peer -> new Recovery.Member(peer, state(peer))).toList(),
+        continuedElsewhere(own),
         obstacles(own),
         false);
   }
@@ -119,17 +121,25 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
     return obstacles;
   }
 
-  /** Returns the highest generation that a surveyed node has of these ids. */
+  /**
+   * Returns the highest generation that a surveyed node has of these ids, or that a silent one may
+   * have reached by a resumption in the local log.
+   */
   long highestGeneration() {
+    long own = group.replica.generation();
+    for (long index = group.replica.commit() + 1; index <= group.replica.log.last(); index++) {
+      if (group.replica.log.entry(index) instanceof Entry.Resume resume) {
+        own = Math.max(own, resume.fence().generation());
+      }
+    }
     return answers.stream()
         .flatMap(answer -> answer.replicas().stream())
         .mapToLong(ReplicaInfo::generation)
-        .reduce(group.replica.generation(), Math::max);
+        .reduce(own, Math::max);
   }
 
-  /** Returns the ranges of later lineages, which a recovery must leave to them. */
-  List<Arc> continuedElsewhere() {
-    ReplicaInfo own = replicaInfo(group);
+  /** Returns the ranges of later arcs and lineages, which a recovery must leave to them. */
+  private List<Arc> continuedElsewhere(ReplicaInfo own) {
     return answers.stream()
         .flatMap(answer -> answer.replicas().stream())
         .filter(held -> continuesPart(held, own))
@@ -140,9 +150,13 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
 
   /** Such a replica is no obstacle, because the other ids may have no replica but the own one. */
   private static boolean continuesPart(ReplicaInfo held, ReplicaInfo own) {
+    boolean isOther =
+        held.arc() != own.arc()
+            || !RecoveryFence.isSameLineage(held.generation(), own.generation());
     return own.complete()
         && hasRecords(held)
-        && RecoveryFence.lineage(held.generation()) > RecoveryFence.lineage(own.generation())
+        && isOther
+        && held.generation() > own.generation()
         && !held.range().covers(own.range());
   }
 

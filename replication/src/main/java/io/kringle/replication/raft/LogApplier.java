@@ -159,7 +159,7 @@ public final class LogApplier {
   }
 
   private void apply(Entry entry) {
-    if (entry instanceof Entry.CommitMerge || entry instanceof Entry.Resume) {
+    if (entry.endsLog()) {
       // Waiting callers get their replies before the arc ends.
       listener.applied();
     }

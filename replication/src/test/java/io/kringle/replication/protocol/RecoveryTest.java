@@ -30,6 +30,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The way out when a majority of an arc's members is gone for good. */
 class RecoveryTest {
@@ -245,9 +247,10 @@ class RecoveryTest {
             each -> each.contains("newer list of the members") && each.contains(other.toString()));
   }
 
-  /** Old copies of disks may resume one half of an arc, while the other has only this replica. */
-  @Test
-  void recoversTheRestOfAnArcWhoseMiddleHasContinuedElsewhere() {
+  /** Old copies of disks may continue one half of an arc, while the other has only this replica. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void recoversTheRestOfAnArcWhoseMiddleHasContinuedElsewhere(boolean isNewLineage) {
     grow(3);
     killForGood(cluster.node(1), cluster.node(2));
     cluster.node(1).restartWithEmptyDisk();
@@ -260,11 +263,12 @@ class RecoveryTest {
             .orElseThrow();
     List<String> keys = keysIn(own.range());
     Arc middle = new Arc(Id.ofKey(keys.get(2)), Id.ofKey(keys.get(4)));
-    answerSurveysWithLaterLineage(last, middle);
+    answerSurveysWithArc(last, middle, RecoveryFence.lastOfLineage(0) + (isNewLineage ? 1 : 0));
 
     Recovery recovery = found(last.recover(own.arc, RecoveryConsent.LOSE_WRITES));
 
     assertThat(recovery.recovered()).isTrue();
+    assertThat(recovery.continued()).containsExactly(middle);
     assertThat(keys.stream().filter(key -> !middle.contains(Id.ofKey(key))))
         .hasSizeGreaterThan(2)
         .allMatch(key -> Outcomes.valueOf(last.get(key)).value().isPresent());
@@ -282,8 +286,7 @@ class RecoveryTest {
         .toList();
   }
 
-  private void answerSurveysWithLaterLineage(Cluster.Node asker, Arc range) {
-    long generation = RecoveryFence.lastOfLineage(0) + 1;
+  private void answerSurveysWithArc(Cluster.Node asker, Arc range, long generation) {
     RecoveryMessage.ReplicaInfo later =
         new RecoveryMessage.ReplicaInfo(
             99,

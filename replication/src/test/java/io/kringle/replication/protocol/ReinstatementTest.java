@@ -9,6 +9,8 @@ import io.kringle.replication.Recovery;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.messages.LogMessage;
+import io.kringle.replication.messages.stored.Entry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -230,6 +232,29 @@ class ReinstatementTest {
     settle();
 
     assertAllHave("base");
+  }
+
+  @Test
+  void operatorRecoversAnArcWhoseResumptionCannotCommit() {
+    lose(Integrity.TRUNCATED, () -> write("latest"), b, c);
+    cluster.lost = LogMessage.Append.class::isInstance;
+    cluster.restartAll();
+    cluster.run(WHILE);
+    b.kill();
+    c.kill();
+    cluster.lost = message -> false;
+    cluster.run(WHILE);
+
+    for (RaftGroup group : a.groups()) {
+      assertThat(group.replica.log.entry(group.replica.log.last()))
+          .isInstanceOf(Entry.Resume.class);
+      assertThat(a.recover(group.replica.arc, RecoveryConsent.LOSE_WRITES))
+          .matches(result -> result.fold(Recovery::recovered, failure -> false));
+    }
+
+    assertAllHave("latest");
+    // Above the resumption, which the others might have applied.
+    assertThat(recoveries()).containsOnly(2);
   }
 
   @Test

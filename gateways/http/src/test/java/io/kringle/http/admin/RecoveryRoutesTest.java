@@ -39,7 +39,8 @@ final class RecoveryRoutesTest {
 
   private Reply recoverArc(String body, boolean isRecovered, String... obstacles) {
     gateway.node.returns(
-        "recover", new ArcRecovery(ARC, 4, 2, false, List.of(), List.of(obstacles), isRecovered));
+        "recover",
+        new ArcRecovery(ARC, 4, 2, false, List.of(), List.of(), List.of(obstacles), isRecovered));
     return gateway.send("POST /v1/arcs/a/recover", body);
   }
 
@@ -89,7 +90,8 @@ final class RecoveryRoutesTest {
   @Test
   void allArcsAreRecoveredWithTheGivenConsent() {
     gateway.node.returns(
-        "recoverAll", List.of(new ArcRecovery(ARC, 4, 2, true, List.of(), List.of(), true)));
+        "recoverAll",
+        List.of(new ArcRecovery(ARC, 4, 2, true, List.of(), List.of(), List.of(), true)));
 
     Reply reply = gateway.send("POST /v1/ring/recover", "{'acceptDataLoss':true}");
 

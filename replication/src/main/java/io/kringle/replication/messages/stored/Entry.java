@@ -23,6 +23,11 @@ public sealed interface Entry extends Message {
         || this instanceof Resume;
   }
 
+  /** Whether a new replica takes the place of one that applies this entry. */
+  default boolean endsLog() {
+    return this instanceof CommitMerge || this instanceof Resume;
+  }
+
   /** Returns whether the entry adds data, and so is rejected when space has run out. */
   default boolean hasValue() {
     return false;
