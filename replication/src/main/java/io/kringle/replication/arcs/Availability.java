@@ -62,10 +62,7 @@ public final class Availability {
       node.world.report(replica.event("arc-available").with("after", seconds()));
     }
     unavailable = !served;
-    if (unavailable
-        && !reported
-        && !replica.isBroken()
-        && duration().compareTo(UnavailableArc.MAX_ELECTION_TIME) > 0) {
+    if (isOverdue() && !reported && !replica.isBroken()) {
       reported = true;
       List<Peer> there =
           replica.configuration().voters().stream().filter(this::isReachable).toList();
@@ -152,13 +149,19 @@ public final class Availability {
   }
 
   /**
-   * Whether the arc must do without a voter that has lost writes. A pair needs one intact voter.
+   * Whether the arc must do without a voter that has lost writes. A pair needs one intact voter,
+   * and has none that votes if it stays leaderless.
    */
   boolean isBarred(Peer voter) {
     Configuration now = replica.configuration();
     return isDoubted(voter)
         && (now.intactQuorum() == now.majority()
-            || now.voters().stream().allMatch(this::isDoubted));
+            || now.voters().stream().allMatch(this::isDoubted)
+            || (replica.leader().isEmpty() && isOverdue()));
+  }
+
+  private boolean isOverdue() {
+    return unavailable && duration().compareTo(UnavailableArc.MAX_ELECTION_TIME) > 0;
   }
 
   /** A follower hears nothing of other followers, so what it heard in an election is outdated. */

@@ -258,6 +258,24 @@ class ReinstatementTest {
   }
 
   @Test
+  void leaderlessPairWithADamagedVoterAsksForAnOperator() {
+    Cluster pair = new Cluster(7);
+    pair.grow(2);
+    assertThat(pair.settles(Duration.ofSeconds(60))).isTrue();
+    Cluster.Node damaged = pair.node(0);
+    pair.node(1).kill();
+    damaged.kill();
+    damaged.disk = damaged.disk.copy().reporting(Integrity.DAMAGED);
+
+    damaged.restart();
+    pair.run(WHILE);
+
+    assertThat(damaged.replication.unavailableArcs())
+        .isNotEmpty()
+        .allMatch(UnavailableArc::isBlocked);
+  }
+
+  @Test
   void damagedMajorityKeepsItsDataUntilAnOperatorRecovers() {
     lose(Integrity.DAMAGED, () -> write("latest"), b, c);
     cluster.restartAll();
