@@ -1,5 +1,6 @@
 package io.kringle.sim.run;
 
+import io.kringle.GapRecovery;
 import io.kringle.Kringle;
 import io.kringle.RecoveryConsent;
 import io.kringle.replication.UnavailableArc;
@@ -16,8 +17,8 @@ import java.util.stream.Stream;
 /**
  * Simulates an administrator who forces key ranges back into service after they have lost most of
  * their replicas. The administrator runs {@code arc recover} after the faults, wherever a node's
- * health asks for it. Any other arc without a leader fails the run. The checks for lost writes
- * still apply.
+ * health asks for it, and for a gap if the faults may have left one. Any other arc without a leader
+ * fails the run. The checks for lost writes still apply.
  */
 final class ArcRecoveries {
   /** Longer than a member needs to return after the faults, and shorter than the time to heal. */
@@ -59,7 +60,32 @@ final class ArcRecoveries {
           .filter(arc -> blocked.contains(arc.number()))
           .forEach(arc -> commands.add(new Command(member, arc)));
     }
+    if (commands.isEmpty() && context.losses().isConsulted()) {
+      context.fleet().awake().stream().findFirst().ifPresent(this::declareGapEmpty);
+    }
     runInTurn(commands);
+  }
+
+  /**
+   * Damage to all logs of a range may leave it without a replica. Any node that has one objects.
+   */
+  private void declareGapEmpty(SimulatedMachine member) {
+    Kringle node = member.running().orElseThrow().kringle();
+    context.onSuccess(
+        node.members().list(),
+        ring ->
+            ring.gaps().stream()
+                .findFirst()
+                .ifPresent(
+                    gap ->
+                        context.onSuccess(
+                            node.recoverGap(gap, RecoveryConsent.LOSE_RECORDS), this::log)));
+  }
+
+  private void log(GapRecovery result) {
+    if (result.recovered()) {
+      context.log("the simulated operator declares %s empty".formatted(result.range()));
+    }
   }
 
   private static Stream<UnavailableArc> unavailable(SimulatedMachine member) {
