@@ -60,6 +60,29 @@ final class SimulatedEventsTest {
   }
 
   @Test
+  void arcsAreNotLoggedAsReplicatedWhileOneOfThreeMembersIsDown() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).seed(22).start()) {
+      ring.run(SOON);
+      int before = replicated(ring);
+
+      ring.crash(2);
+      ring.run(Duration.ofMinutes(2));
+      assertThat(replicated(ring)).isEqualTo(before);
+
+      ring.restart(2);
+      ring.run(SOON);
+      assertThat(replicated(ring)).isGreaterThan(before);
+    }
+  }
+
+  private static int replicated(SimulatedRing<Kringle> ring) {
+    return events(ring, 0, 1).stream()
+        .filter(line -> line.startsWith("arcs-replicated"))
+        .toList()
+        .size();
+  }
+
+  @Test
   void gracefulStopIsLoggedAsLeftNotAsDead() {
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(4).seed(22).start()) {
       String id = ring.node(3).id();

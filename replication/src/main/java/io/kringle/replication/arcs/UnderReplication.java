@@ -63,7 +63,7 @@ public final class UnderReplication {
         || now.voters().size() < wanted
         || !now.learners().isEmpty()
         || now.voters().stream()
-            .anyMatch(voter -> node.isGone(voter) || isInstalling(lead.get(), voter));
+            .anyMatch(voter -> !node.isPresent(voter) || isInstalling(lead.get(), voter));
   }
 
   private static boolean isInstalling(Leadership lead, Peer voter) {
