@@ -7,6 +7,8 @@ import io.kringle.replication.messages.RecoveryMessage.ReplicaInfo;
 import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.RecoveryFence;
+import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -60,7 +62,7 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
     ReplicaInfo own = replicaInfo(group);
     return new Recovery(
         // An operator decides by this number, so it is worth waiting for the disk.
-        ArcHealthCheck.status(group, group.replica.node.storage.count(group.replica.range())),
+        ArcHealthCheck.status(group, countRecords()),
         own.lastIndex(),
         own.lastTerm(),
         own.complete(),
@@ -68,6 +70,19 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
         continuedElsewhere(own),
         obstacles(own),
         false);
+  }
+
+  /** A sample from the part that a snapshot has filled says nothing about the rest. */
+  private long countRecords() {
+    Replica replica = group.replica;
+    Arc held =
+        replica
+            .cursor()
+            .map(key -> StorageKeys.of(key).id())
+            .filter(replica.range()::canSplit)
+            .map(end -> new Arc(replica.range().from(), end))
+            .orElse(replica.range());
+    return replica.node.storage.count(held);
   }
 
   /** Returns the surveyed state of a member's replica, including the local one. */
