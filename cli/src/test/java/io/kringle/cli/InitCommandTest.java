@@ -172,6 +172,7 @@ class InitCommandTest {
       client.store().put("greeting", "hello").await();
     }
     assertThat(output("get greeting --profile @/admin.profile")).isEqualTo("hello");
+    assertThat(output("get greeting --profile @/client/client.profile")).isEqualTo("hello");
     assertThat(initial).doesNotExist();
 
     output("token revoke " + token + " --profile @/admin.profile");

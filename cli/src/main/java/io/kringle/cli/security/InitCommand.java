@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Prepare a new ring with TLS and access tokens.",
       "Creates DIR with the ring key, a directory for each node, an admin token, a profile for"
-          + " these commands and a credential for Java clients, and prints how to start the ring."
+          + " these commands and a credential for applications, and prints how to start the ring."
           + " It never overwrites anything."
     })
 public final class InitCommand implements Runnable {
@@ -163,7 +163,7 @@ public final class InitCommand implements Runnable {
           %-14s the authority that browsers and curl must trust
           %-14s permits everything; signs in to the console
           %-14s names the nodes, the authority and that token, for --profile
-          %-14s the credential of Java clients
+          %-14s the credential of applications
         The certificates of the nodes expire on %s. Renew them with 'kringle ring-key renew'.
         """;
     System.out.println(

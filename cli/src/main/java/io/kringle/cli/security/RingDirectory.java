@@ -80,6 +80,14 @@ final class RingDirectory {
       ring-key = %s
       """;
 
+  private static final String CLIENT_PROFILE_TEXT =
+      """
+      # For the Python and TypeScript libraries, --profile or $KRINGLE_PROFILE.
+      node = %s
+      ca = ring.crt
+      token-file = client.token
+      """;
+
   private final List<Founder> founders;
   private final Duration validity;
 
@@ -129,6 +137,7 @@ final class RingDirectory {
     SecretFile.createDirectory(ofClient);
     SecretFile.create(ofClient.resolve("client.token"), client.text() + "\n");
     SecretFile.create(ofClient.resolve(SETTINGS), CLIENT_SETTINGS.formatted(seeds()));
+    SecretFile.create(ofClient.resolve("client.profile"), CLIENT_PROFILE_TEXT.formatted(urls));
 
     InitialTokens tokens = new InitialTokens(List.of(admin.issued(), client.issued()));
     for (Founder node : founders) {
