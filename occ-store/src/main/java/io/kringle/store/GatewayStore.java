@@ -3,8 +3,10 @@ package io.kringle.store;
 import io.kringle.KringleStore;
 import io.kringle.StoreChange;
 import io.kringle.StoreWatch;
+import io.kringle.WriteResult;
 import io.kringle.common.RequestKey;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -32,6 +34,20 @@ public interface GatewayStore {
    * that a commit returns no reads. They fail with {@code INVALID} if that was another request.
    */
   KringleStore once(RequestKey key);
+
+  /**
+   * Replaces the value of a record at a version, and keeps its expiry, as {@code update} does.
+   *
+   * @param once see {@link #once}
+   * @param fence a fencing token
+   */
+  CompletionStage<WriteResult> replace(
+      String key,
+      long version,
+      byte[] value,
+      Optional<String> contentType,
+      Optional<RequestKey> once,
+      Optional<Long> fence);
 
   /**
    * Watches a key or prefix. From a position, the listener gets the changes since then, some

@@ -37,7 +37,7 @@ final class FenceHandlers {
   }
 
   /** Rejects an empty header too: an unset shell variable must not turn fencing off. */
-  private static Optional<Long> token(Request request) {
+  static Optional<Long> token(Request request) {
     List<String> lines = request.http().headers().getAll(StoreJson.FENCE_HEADER);
     if (lines.isEmpty()) {
       return Optional.empty();

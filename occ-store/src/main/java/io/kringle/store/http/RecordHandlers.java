@@ -12,9 +12,11 @@ import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
 import io.kringle.http.route.ContentType;
 import io.kringle.http.route.EntityTags;
+import io.kringle.http.route.IdempotencyKey;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;
 import io.kringle.spi.MediaType;
+import io.kringle.store.GatewayStore;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
@@ -85,9 +87,25 @@ final class RecordHandlers {
           "Content-Type must be a media type of up to %d characters, such as application/json, was '%s'"
               .formatted(MediaType.MAX_LENGTH, type.get()));
     }
+    boolean keepsExpiry = request.query().flag("keep-ttl");
+    if (keepsExpiry && (ttl.isPresent() || condition.versions().size() != 1)) {
+      throw badRequest("the parameter 'keep-ttl' requires one version in If-Match, and no 'ttl'");
+    }
     return request
         .read(
             value -> {
+              if (keepsExpiry) {
+                return request
+                    .node()
+                    .feature(GatewayStore.class)
+                    .replace(
+                        key,
+                        condition.versions().get(0),
+                        value,
+                        type,
+                        IdempotencyKey.of(request, value),
+                        FenceHandlers.token(request));
+              }
               KringleStore store = FenceHandlers.guardedStore(request, value);
               return condition.versions().isEmpty()
                   ? store.put(key, value, condition.existence(), ttl, type)

@@ -93,7 +93,7 @@ public final class StoreRoutes implements RouteProvider {
             .responseHeaders("ETag", StoreJson.FENCE_HEADER, "Kringle-Read")
             .to(RecordHandlers::get),
         put("putRecord", StorePaths.RECORD, WRITE, "writes a record")
-            .parameters(duration("ttl"))
+            .parameters(duration("ttl"), flag("keep-ttl"))
             .statuses(200, 201, 412, 413, 415)
             .headers(IF_MATCH, IF_NONE_MATCH, FENCING_TOKEN, IdempotencyKey.HEADER)
             .responseHeaders("ETag")

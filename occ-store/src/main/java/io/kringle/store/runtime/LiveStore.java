@@ -474,6 +474,24 @@ record LiveStore(
         });
   }
 
+  /** Puts at a version, and keeps the record's expiry. */
+  KringleFuture<WriteResult> replace(
+      String key, long version, byte[] value, Optional<String> contentType) {
+    return calls.validating(
+        () -> {
+          Write write =
+              new Write(
+                  Arguments.key(key),
+                  WriteCondition.version(version),
+                  Optional.of(Arguments.copy(value)),
+                  Optional.empty(),
+                  contentType,
+                  Optional.of(new Edit.KeepExpiry()),
+                  0);
+          return send("put", write).onLoop().thenApply(outcome -> result(outcome, true));
+        });
+  }
+
   private KringleFuture<WriteResult> delete(String key, WriteCondition condition) {
     return send("delete", new Write(Arguments.key(key), condition, Optional.empty()))
         .onLoop()

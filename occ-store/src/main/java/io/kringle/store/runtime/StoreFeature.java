@@ -2,6 +2,7 @@ package io.kringle.store.runtime;
 
 import io.kringle.KringleStore;
 import io.kringle.StoreWatch;
+import io.kringle.WriteResult;
 import io.kringle.common.RequestKey;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
@@ -84,6 +85,18 @@ public final class StoreFeature implements Feature {
     @Override
     public KringleStore once(RequestKey key) {
       return store.once(key);
+    }
+
+    @Override
+    public CompletionStage<WriteResult> replace(
+        String key,
+        long version,
+        byte[] value,
+        Optional<String> contentType,
+        Optional<RequestKey> once,
+        Optional<Long> fence) {
+      LiveStore view = once.map(store::once).orElse(store);
+      return fence.map(view::guardedBy).orElse(view).replace(key, version, value, contentType);
     }
 
     @Override

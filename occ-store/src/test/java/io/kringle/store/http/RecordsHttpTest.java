@@ -381,6 +381,23 @@ final class RecordsHttpTest extends GatewayFixture {
   }
 
   @Test
+  void putKeepsTheExpiryOnRequest() {
+    String keeping = "/v1/kv/kept?keep-ttl";
+    put("/v1/kv/kept?ttl=1h", "old");
+    assertProblem(put(keeping, "new"), 400);
+    assertProblem(put(keeping + "&ttl=1h", "new", "If-Match", "\"1\""), 400);
+
+    assertThat(put(keeping, "new", "If-Match", "\"1\"").statusCode()).isEqualTo(200);
+    assertThat(get("/v1/kv/kept").body()).isEqualTo("new");
+    assertThat(json(get("/v1/expiry/kept")).path("ttlMillis").asLong()).isBetween(1L, 3_600_000L);
+
+    assertThat(put(keeping, "again", "If-Match", tag(delete("/v1/kv/kept"))).statusCode())
+        .isEqualTo(201);
+    assertThat(json(get("/v1/expiry/kept")).has("ttlMillis")).isFalse();
+    assertThat(get("/v1/kv/kept").body()).isEqualTo("again");
+  }
+
+  @Test
   void expiryIsReadSetAndRemovedWithoutTheValue() {
     String path = "/v1/expiry/session";
     assertProblem(get(path), 404);

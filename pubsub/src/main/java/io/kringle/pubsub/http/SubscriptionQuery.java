@@ -39,6 +39,7 @@ record SubscriptionQuery(
           text("durable"),
           text("group"),
           duration("ack-timeout"),
+          integer("concurrency"),
           integer("max-attempts"),
           duration("retry-delay"),
           flag("acknowledge"),
@@ -67,7 +68,7 @@ record SubscriptionQuery(
       throw badRequest(
           "the parameter 'heartbeats' requires a stream whose messages are acknowledged");
     }
-    for (String name : List.of("ack-timeout", "max-attempts", "retry-delay")) {
+    for (String name : List.of("ack-timeout", "concurrency", "max-attempts", "retry-delay")) {
       if (query.text(name).isPresent() && group.isEmpty()) {
         throw badRequest(name + " requires a group");
       }
@@ -102,9 +103,13 @@ record SubscriptionQuery(
   private static GroupOptions join(Request request, Start start) {
     Parameters query = request.query();
     GroupOptions defaults = GroupOptions.DEFAULT;
+    int buffer = request.settings().eventBuffer();
     return defaults
         .from(start)
-        .concurrency(Math.min(defaults.concurrency(), request.settings().eventBuffer()))
+        .concurrency(
+            query
+                .count("concurrency", Math.min(GroupOptions.MAX_CONCURRENCY, buffer))
+                .orElse(Math.min(defaults.concurrency(), buffer)))
         .ackTimeout(
             query
                 .duration("ack-timeout", GroupOptions.MIN_ACK_TIMEOUT, GroupOptions.MAX_ACK_TIMEOUT)

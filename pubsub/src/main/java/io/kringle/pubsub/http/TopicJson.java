@@ -40,6 +40,9 @@ public final class TopicJson {
   /** The reply of an event stream that accepts an anycast. */
   public record Accepted(String acceptedBy, long subscriber) {}
 
+  /** An {@code offer} event: an anycast to accept or decline. */
+  public record Offer(Headers headers, @JsonUnwrapped JsonBytes content) {}
+
   /** A page of dead letters, with the name of the topic that stores them. */
   public record DeadLetterPage(String topic, List<DeadLetter> messages) {}
 

@@ -45,6 +45,7 @@ import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
 import io.kringle.http.server.Response;
+import io.kringle.http.work.WorkStreams;
 import io.kringle.pubsub.TopicListing;
 import java.time.Duration;
 import java.util.List;
@@ -152,6 +153,14 @@ public final class TopicRoutes implements RouteProvider {
             .returns(Body.BYTES, 200)
             .returns(ManycastReplies.class)
             .to(TopicRoutes::anycast),
+        get(
+                "answerAnycasts",
+                TopicPaths.ANYCAST,
+                WORK,
+                "[answers](#anycast) the anycasts of a topic")
+            .parameters(WorkStreams.parameters())
+            .events(WorkStreams.GAUGE, WorkStreams.events("offer", TopicJson.Offer.class))
+            .to(AnycastAcceptor::open),
         put(
                 "setRetention",
                 TopicPaths.RETENTION,
