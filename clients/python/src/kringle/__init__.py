@@ -1,0 +1,95 @@
+"""The client for Kringle.
+
+Example:
+    async with kringle.connect("ring/client") as ring:
+        await ring.store.increment("visits")
+
+`kringle.blocking` has the same API without asyncio. The library logs to the logger ``kringle``.
+"""
+
+from ._codec import Text
+from ._version import __version__
+from .blobs import Blob, Blobs
+from .caches import Cache
+from .client import Client, connect
+from .entities import Command, Entities
+from .errors import (
+    AccessError,
+    ClosedError,
+    CodecError,
+    ConfigurationError,
+    ConflictError,
+    DeclineError,
+    FencedError,
+    HandlerError,
+    InvalidError,
+    KringleError,
+    LeaseLostError,
+    LeaseTakenError,
+    MissedMessagesError,
+    NonRetryableError,
+    NotFoundError,
+    OutcomeUnknownError,
+    OverloadedError,
+    RetryAfterError,
+    ServiceError,
+    UnavailableError,
+)
+from .leases import Lease
+from .records import Record, Records
+from .services import Call, Service
+from .tasks import Queue, Task, TaskStatus
+from .topics import Message, Start, Subscription, Topic
+from .transactions import Transaction
+from .watches import Change, Watch
+from .workers import Delivery, Handler, Worker
+
+__all__ = [
+    "AccessError",
+    "Blob",
+    "Blobs",
+    "Cache",
+    "Call",
+    "Change",
+    "Client",
+    "ClosedError",
+    "CodecError",
+    "Command",
+    "ConfigurationError",
+    "ConflictError",
+    "DeclineError",
+    "Delivery",
+    "Entities",
+    "FencedError",
+    "Handler",
+    "HandlerError",
+    "InvalidError",
+    "KringleError",
+    "Lease",
+    "LeaseLostError",
+    "LeaseTakenError",
+    "Message",
+    "MissedMessagesError",
+    "NonRetryableError",
+    "NotFoundError",
+    "OutcomeUnknownError",
+    "OverloadedError",
+    "Queue",
+    "Record",
+    "Records",
+    "RetryAfterError",
+    "Service",
+    "ServiceError",
+    "Start",
+    "Subscription",
+    "Task",
+    "TaskStatus",
+    "Text",
+    "Topic",
+    "Transaction",
+    "UnavailableError",
+    "Watch",
+    "Worker",
+    "__version__",
+    "connect",
+]

@@ -1,0 +1,247 @@
+"""The key-value store. Every operation is linearizable, and a write takes effect once however often it is retried."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+import json
+import time
+from collections.abc import AsyncIterator, Awaitable, Callable
+from dataclasses import dataclass
+from typing import Any, Generic, TypeVar
+
+from ._codec import Codec, content_of
+from ._request import Request, Response, duration, query, read, segment
+from ._transport import Transport, backoff
+from .errors import CodecError, ConflictError, InvalidError, NotFoundError
+from .watches import Watch
+
+T = TypeVar("T")
+R = TypeVar("R")
+
+_PAGE = 500
+
+
+@dataclass(frozen=True, slots=True)
+class Record(Generic[T]):
+    """A value with its version, which every write raises."""
+
+    key: str
+    value: T
+    version: int
+
+
+class Records(Generic[T]):
+    """The records under one key prefix, with values of one type.
+
+    Example:
+        carts = ring.map("carts", Cart)
+        await carts.put("ada", Cart(items=["tea"]), ttl=1800)
+        await carts.update("ada", lambda cart: Cart([*cart.items, "milk"]) if cart else None)
+
+    A key has up to 1 024 bytes with its prefix, and a value up to 900 KiB. Durations are seconds. ``fence`` is the
+    fencing token of a lease: the write raises FencedError if the key has seen a newer one.
+    """
+
+    def __init__(self, transport: Transport, prefix: str, codec: Codec[T]) -> None:
+        self._transport = transport
+        self._prefix = prefix
+        self._codec = codec
+
+    def _path(self, route: str, key: str) -> str:
+        return f"/v1/{route}/{segment(self._prefix + key)}"
+
+    def _encode(self, value: T, replacing: bytes | None = None) -> tuple[bytes, str]:
+        if value is None:
+            raise CodecError("None stands for no value: delete the record instead")
+        return self._codec.encode_typed(value, replacing)
+
+    async def _send(self, request: Request) -> Response | None:
+        try:
+            return await self._transport.send(request)
+        except NotFoundError:
+            return None
+
+    async def get(self, key: str, *, timeout: float | None = None) -> T | None:
+        """Returns the value, or None if there is none."""
+        record = await self.get_record(key, timeout=timeout)
+        return record.value if record else None
+
+    async def get_record(self, key: str, *, timeout: float | None = None) -> Record[T] | None:
+        """Returns the value with its version, or None if there is none."""
+        response = await self._send(read(self._path("kv", key), timeout))
+        if not response:
+            return None
+        return Record(key, version=response.version(), value=self._codec.decode(response.body))
+
+    async def put(
+        self,
+        key: str,
+        value: T,
+        *,
+        ttl: float | None = None,
+        if_version: int | None = None,
+        if_absent: bool = False,
+        fence: int | None = None,
+        timeout: float | None = None,
+    ) -> int:
+        """Writes a value, and returns its version. It replaces any expiry. A failed condition raises ConflictError."""
+        body, media_type = self._encode(value)
+        headers = _conditions(if_version, fence) | {"Content-Type": media_type}
+        if if_absent:
+            headers["If-None-Match"] = "*"
+        path = self._path("kv", key) + query(ttl=duration(ttl))
+        return (await self._transport.send(Request("PUT", path, body, headers, timeout=timeout).once())).version()
+
+    async def delete(
+        self, key: str, *, if_version: int | None = None, fence: int | None = None, timeout: float | None = None
+    ) -> bool:
+        """Deletes a record, and returns whether it had a value. A failed condition raises ConflictError."""
+        request = Request("DELETE", self._path("kv", key), None, _conditions(if_version, fence), timeout=timeout)
+        return await self._send(request.once()) is not None
+
+    async def update(
+        self,
+        key: str,
+        change: Callable[[T | None], T | Awaitable[T | None] | None],
+        *,
+        ttl: float | None = None,
+        fence: int | None = None,
+        timeout: float | None = None,
+    ) -> T | None:
+        """Replaces the value with the result of ``change``, and returns that. None stands for no value.
+
+        ``change`` runs again if another write comes in between, so it must have no side effects. The record keeps its
+        expiry unless ``ttl`` is given, and the fields that the type does not declare. Raises ConflictError if all
+        attempts until the deadline conflict.
+        """
+
+        async def attempt(left: Callable[[], float]) -> T | None:
+            current = await self._send(read(self._path("kv", key), left()))
+            new: T | None = await outcome_of(change(self._codec.decode(current.body) if current else None))
+            await self._replace(key, current, new, ttl, fence, left())
+            return new
+
+        return await until_no_conflict(attempt, self._transport.timeout if timeout is None else timeout)
+
+    async def _replace(
+        self, key: str, old: Response | None, new: T | None, ttl: float | None, fence: int | None, timeout: float
+    ) -> None:
+        try:
+            if new is None:
+                if old:
+                    await self.delete(key, if_version=old.version(), fence=fence, timeout=timeout)
+            elif not old:
+                await self.put(key, new, ttl=ttl, if_absent=True, fence=fence, timeout=timeout)
+            else:
+                path = self._path("kv", key) + query(ttl=duration(ttl), keep_ttl=ttl is None)
+                headers = _conditions(old.version(), fence) | {"Content-Type": old.http.headers["Content-Type"]}
+                body = self._encode(new, old.body)[0]
+                await self._transport.send(Request("PUT", path, body, headers, timeout=timeout).once())
+        except ConflictError as conflict:
+            raise StaleReadError from conflict
+
+    async def increment(
+        self, key: str, by: int = 1, *, ttl: float | None = None, fence: int | None = None, timeout: float | None = None
+    ) -> int:
+        """Adds to a 64-bit counter, and returns the sum. ``ttl`` applies only if this creates the counter."""
+        path = self._path("counters", key) + query(by=str(by), ttl=duration(ttl))
+        request = Request("POST", path, None, _conditions(None, fence), timeout=timeout)
+        return int((await self._transport.send(request.once())).json()["value"])
+
+    async def expire(
+        self, key: str, ttl: float | None, *, fence: int | None = None, timeout: float | None = None
+    ) -> bool:
+        """Sets the time to live, or removes it if ``ttl`` is None. Returns whether the key has a value."""
+        path = self._path("expiry", key) + query(ttl=duration(ttl))
+        request = Request("DELETE" if ttl is None else "PUT", path, None, _conditions(None, fence), timeout=timeout)
+        return await self._send(request.once()) is not None
+
+    async def ttl(self, key: str, *, timeout: float | None = None) -> float | None:
+        """Returns the seconds until a record expires; None if it does not, or has no value."""
+        response = await self._send(read(self._path("expiry", key), timeout))
+        left = response.json().get("ttlMillis") if response else None
+        return None if left is None else left / 1000
+
+    async def count(self, prefix: str = "", *, timeout: float | None = None) -> int:
+        """Counts the keys with a prefix. Millions of keys need a longer timeout."""
+        request = read("/v1/kv:count" + query(prefix=self._prefix + prefix), timeout)
+        request.hold = request.timeout or self._transport.timeout
+        return int((await self._transport.send(request)).json()["count"])
+
+    async def scan(self, prefix: str = "", *, timeout: float | None = None) -> AsyncIterator[Record[T]]:
+        """Yields the records with a prefix, by their UTF-8 bytes. It is no snapshot; the timeout is per page."""
+        async for each in self._list("kv", "records", prefix, timeout):
+            yield Record(each["key"][len(self._prefix) :], self._codec.decode(content_of(each)), each["version"])
+
+    async def keys(self, prefix: str = "", *, timeout: float | None = None) -> AsyncIterator[str]:
+        """Like `scan`, without reading the values."""
+        async for key in self._list("kv:keys", "keys", prefix, timeout):
+            yield key[len(self._prefix) :]
+
+    async def _list(self, route: str, name: str, prefix: str, timeout: float | None) -> AsyncIterator[Any]:
+        after = None
+        while True:
+            path = f"/v1/{route}" + query(prefix=self._prefix + prefix, limit=_PAGE, after=after)
+            page = (await self._transport.send(read(path, timeout))).json()
+            for each in page[name]:
+                yield each
+            if not (after := page.get("next")):
+                return
+
+    def watch(self, key: str) -> Watch[T]:
+        """Returns the current state of a key, and then its changes."""
+        return Watch(self._transport, query(key=self._prefix + key), self._prefix, self._codec)
+
+    def watch_prefix(self, prefix: str = "") -> Watch[T]:
+        """Returns the current records with a prefix, and then their changes."""
+        return Watch(self._transport, query(prefix=self._prefix + prefix), self._prefix, self._codec)
+
+
+class StaleReadError(ConflictError):
+    """What an update or transaction has read is no longer current. The library catches it, and starts over."""
+
+    def __init__(self) -> None:
+        super().__init__("another write has changed a record that was read")
+
+
+async def until_no_conflict(attempt: Callable[[Callable[[], float]], Awaitable[R]], timeout: float) -> R:
+    """Repeats an optimistic attempt, which gets the timeout for each of its requests from a function."""
+    if not timeout > 0:
+        raise InvalidError(f"a timeout must be a positive number of seconds, was {timeout!r}")
+    deadline = time.monotonic() + timeout
+    conflicts = 0
+    while True:
+        try:
+            # A write that began just before the deadline would end with an unknown outcome.
+            return await attempt(lambda: max(deadline - time.monotonic(), min(timeout, 1)))
+        except StaleReadError:
+            pause = backoff(conflicts, first=0.005, longest=0.5)
+            conflicts += 1
+            if time.monotonic() + pause > deadline:
+                raise ConflictError(
+                    f"{conflicts} attempts conflicted with other writes, and nothing was written: "
+                    "raise the timeout, or use a counter or an entity for this key",
+                    "retries-exhausted",
+                ) from None
+        await asyncio.sleep(pause)
+
+
+async def outcome_of(result: Any) -> Any:
+    """Awaits the result of a function that may be asynchronous."""
+    return await result if inspect.isawaitable(result) else result
+
+
+def json_body(document: object) -> bytes:
+    """Serializes a request; a lone surrogate in a key would otherwise name another key."""
+    try:
+        return json.dumps(document, ensure_ascii=False).encode()
+    except UnicodeError:
+        raise InvalidError("a name or key must be a valid Unicode string") from None
+
+
+def _conditions(version: int | None, fence: int | None) -> dict[str, str]:
+    headers = {} if version is None else {"If-Match": f'"{version:d}"'}
+    if fence is not None:
+        headers["Kringle-Fence"] = f"{fence:d}"
+    return headers

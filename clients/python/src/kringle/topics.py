@@ -1,0 +1,245 @@
+"""Ordered topics, with subscriptions, consumer groups and anycasts."""
+
+from __future__ import annotations
+
+import base64
+import datetime
+import functools
+import json
+from collections.abc import Mapping
+from typing import Any, Generic, Literal, TypeAlias, TypeVar
+
+from ._codec import ANY, Codec, _portable_time, content_of
+from ._events import Event, EventStream, log
+from ._feed import Feed
+from ._request import Request, duration, message_headers, query, read, segment
+from ._session import Result, Session
+from ._transport import Transport
+from .errors import DeclineError, MissedMessagesError, NonRetryableError
+from .workers import Delivery, Handler, Job, Rules, Worker
+
+T = TypeVar("T")
+
+Start: TypeAlias = Literal["now", "oldest"] | int
+"""Where a new subscription or group begins: at the next message, the oldest retained one, or a sequence number."""
+
+_MIN_PREFETCH = 16
+_ACKNOWLEDGE_TIMEOUT = 3.0
+
+
+class Message(Delivery[T]):
+    """A published message.
+
+    Attributes:
+        sequence: Its place in the topic, from 1.
+        attempt: How often a group has delivered it, from 1.
+    """
+
+    def __init__(self, codec: Codec[T], event: Event) -> None:
+        data = base64.b64decode(event.data) if event.type == "binary" else event.data
+        super().__init__(codec, data, json.loads(event.fields["headers"]) if "headers" in event.fields else {})
+        self.sequence = int(event.fields["id"])
+        self.attempt = int(event.fields.get("delivery", 1))
+        self._time = event.fields["time"]
+
+    @functools.cached_property
+    def time(self) -> datetime.datetime:
+        """When it was published."""
+        return datetime.datetime.fromisoformat(_portable_time(self._time))
+
+
+class Subscription(Feed[Message[T]]):
+    """The messages of a topic, each once and in order, also across reconnections.
+
+    Raises MissedMessagesError if the topic has dropped messages before they were read; iterate again to go on.
+    """
+
+    def __init__(self, transport: Transport, path: str, codec: Codec[T], start: Start, durable: str | None) -> None:
+        super().__init__(transport)
+        self._path = path + query(from_=start, durable=durable, heartbeats=durable is not None)
+        self._codec = codec
+        self._position = ""
+        self._session: Session | None = None
+        self._last: Message[T] | None = None
+        self._unacknowledged: int | None = None
+
+    def _request(self) -> Request:
+        request = read(self._path)
+        if self._position:
+            request.headers["Last-Event-ID"] = self._position
+        return request
+
+    def _opened(self, stream: EventStream, first: Event) -> None:
+        self._position = first.fields.get("id", self._position)
+        if answers := first.json().get("answers"):
+            self._session = Session(self._transport, stream, answers)
+
+    async def __anext__(self) -> Message[T]:
+        while True:
+            self._acknowledge()
+            if not (event := await self._next_event()):
+                continue
+            self._position = event.fields["id"]
+            self._unacknowledged = int(self._position)
+            if event.type == "missed":
+                raise _missed(event)
+            message = Message(self._codec, event)
+            if not self._is_repeated(message):
+                self._last = message
+                return message
+
+    def _is_repeated(self, message: Message[T]) -> bool:
+        """A durable subscription resumes at its stored offset. The time tells a new topic of the same name apart."""
+        last = self._last
+        return bool(self._session and last and message.sequence <= last.sequence and message.time <= last.time)
+
+    def _acknowledge(self) -> None:
+        if self._session and self._unacknowledged is not None:
+            self._session.report(self._unacknowledged, Result())
+        self._unacknowledged = None
+
+    async def acknowledge(self) -> None:
+        """Acknowledges the current message of a durable subscription now, as before leaving the loop."""
+        self._acknowledge()
+        if self._session:
+            await self._session.flush(_ACKNOWLEDGE_TIMEOUT)
+
+    async def close(self) -> None:
+        """Ends the iteration. A durable subscription keeps its position."""
+        session, self._session = self._session, None
+        self._is_closed = True
+        try:
+            if session and session.stream.is_open and self._runtime is self._transport.started():
+                await session.flush(_ACKNOWLEDGE_TIMEOUT)
+                await session.retire()
+        finally:
+            await super().close()
+
+
+class Topic(Generic[T]):
+    """A topic with messages of one type, of up to 16 MiB. It need not be created.
+
+    Example:
+        news = ring.topic("news", str)
+        async with news.subscribe() as messages:
+            await news.publish("fresh kringles")
+            async for message in messages:
+                print(message.value)
+    """
+
+    def __init__(self, transport: Transport, name: str, codec: Codec[T]) -> None:
+        self._transport = transport
+        self._path = "/v1/topics/" + segment(name)
+        self._codec = codec
+
+    async def publish(
+        self,
+        value: T,
+        *,
+        headers: Mapping[str, str] | None = None,
+        idempotency_key: str | None = None,
+        timeout: float | None = None,
+    ) -> int:
+        """Stores a message on a majority of the topic's replicas, and returns its sequence number.
+
+        The library's own retries never publish twice. Pass an ``idempotency_key`` to retry for two minutes yourself.
+        """
+        request = Request("POST", self._path, self._codec.encode(value), message_headers(headers), timeout=timeout)
+        return int((await self._transport.send(request.once(idempotency_key))).json()["sequence"])
+
+    def subscribe(self, *, start: Start = "now", durable: str | None = None) -> Subscription[T]:
+        """Returns every message from ``start`` on.
+
+        With ``durable``, the ring remembers the position under that name, and keeps the unread messages. Asking for
+        the next message acknowledges the previous one, so the message that a process was handling comes again.
+        """
+        return Subscription(self._transport, self._path, self._codec, start, durable)
+
+    async def consume(
+        self,
+        group: str,
+        handler: Handler[Message[T], object],
+        *,
+        concurrency: int = 1,
+        start: Start = "now",
+        max_attempts: int | None = None,
+        retry_delay: float | None = None,
+        ack_timeout: float | None = None,
+        on_missed: Handler[MissedMessagesError, object] | None = None,
+    ) -> Worker:
+        """Joins a consumer group, whose members share the messages. Each is handled at least once.
+
+        A handler that raises gets the message again after a back-off from ``retry_delay`` (0.5 s). After
+        ``max_attempts`` (16) or a NonRetryableError, it becomes a dead letter. A handler has ``ack_timeout`` (30 s).
+        If the topic has dropped unread messages, ``on_missed`` is told; by default that is logged.
+        """
+
+        def job(event: Event, _: Session) -> Job:
+            if event.type != "missed":
+                return Job(Message(self._codec, event), handler, _acknowledged, _message_failed)
+            notify = on_missed or (lambda gap: log.warning("group %s: %s", group, gap))
+            return Job(Delivery(ANY, b"", {}), lambda _: notify(_missed(event)), _acknowledged, _message_failed)
+
+        path = self._path + query(
+            group=group,
+            from_=start,
+            concurrency=max(_MIN_PREFETCH, concurrency),
+            max_attempts=max_attempts,
+            retry_delay=duration(retry_delay),
+            ack_timeout=duration(ack_timeout),
+            heartbeats=True,
+        )
+        return await Worker(self._transport, path, concurrency, Rules(is_group=True), job)._start()
+
+    async def anycast(
+        self,
+        value: T,
+        *,
+        reply: Any = Any,
+        idempotent: bool = False,
+        headers: Mapping[str, str] | None = None,
+        timeout: float | None = None,
+    ) -> Any:
+        """Offers a message to one subscriber at a time, and returns the reply of the first that accepts it.
+
+        ``reply`` is the type of that reply. The message is not stored. Raises NotFoundError if all decline. With
+        ``idempotent``, it may be handled twice, so the search continues after a lost subscriber or connection.
+        """
+        path = self._path + "/anycast" + query(idempotent=idempotent)
+        request = Request("POST", path, self._codec.encode(value), message_headers(headers), is_repeatable=idempotent)
+        request.timeout = request.hold = self._transport.timeout if timeout is None else timeout
+        request.passes_deadline = True
+        return Codec[Any](reply).decode((await self._transport.send(request)).body)
+
+    async def accept(self, handler: Handler[Delivery[T], object], *, concurrency: int = 1) -> Worker:
+        """Answers anycasts with the handler's result. A handler that raises declines; DeclineError is not logged."""
+
+        def job(event: Event, _: Session) -> Job:
+            offer = event.json()
+            delivery = Delivery(self._codec, content_of(offer), offer["headers"])
+            return Job(delivery, handler, lambda result: Result(ANY.encode(result)), _declined)
+
+        path = self._path + "/anycast" + query(concurrency=concurrency, confirm=True, heartbeats=True)
+        return await Worker(self._transport, path, concurrency, Rules(), job)._start()
+
+
+def _missed(event: Event) -> MissedMessagesError:
+    gap = event.json()
+    return MissedMessagesError(
+        f"the topic has dropped {gap['missed']} unread messages from number {gap['from']}: "
+        "read faster, raise its retention, or use a durable subscription",
+        gap["from"],
+        gap["missed"],
+    )
+
+
+def _acknowledged(_: object) -> Result:
+    return Result()
+
+
+def _message_failed(failure: Exception) -> Result | None:
+    return Result.failure(failure, noRetry=True) if isinstance(failure, NonRetryableError) else None
+
+
+def _declined(failure: Exception) -> Result | None:
+    return Result.failure(failure) if isinstance(failure, DeclineError) else None

@@ -1,0 +1,83 @@
+"""Serializable transactions on up to 64 keys."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from ._codec import as_content, content_of
+from ._request import Request, duration
+from ._transport import Transport
+from .errors import ConflictError, InvalidError
+from .records import Records, StaleReadError, json_body
+
+T = TypeVar("T")
+
+
+class Transaction:
+    """One attempt of a transaction. Its reads are consistent with each other, and see its own writes."""
+
+    def __init__(self, transport: Transport, timeout: Callable[[], float]) -> None:
+        self._transport = transport
+        self._timeout = timeout
+        self._reads: dict[str, tuple[int, bytes | None]] = {}
+        self._writes: dict[str, tuple[dict[str, str], bytes | None]] = {}
+        self._reading = asyncio.Lock()
+        self._is_stale = False
+        self._is_over = False
+
+    async def get(self, records: Records[T], key: str) -> T | None:
+        """Returns a value, or None. The transaction commits only if the record is unchanged by then."""
+        name = self._name(records, key)
+        if name in self._writes:
+            data = self._writes[name][1]
+        else:
+            async with self._reading:
+                if name not in self._reads:
+                    found = (await self._run([{"get": name}], None))[0]
+                    self._reads[name] = (found["version"], content_of(found) if found["status"] == 200 else None)
+            data = self._reads[name][1]
+        return None if data is None else records._codec.decode(data)
+
+    def put(self, records: Records[T], key: str, value: T, *, ttl: float | None = None) -> None:
+        """Writes a value at the commit. A record that was read keeps the fields that the type does not declare."""
+        name = self._name(records, key)
+        data, media_type = records._encode(value, self._reads.get(name, (0, None))[1])
+        operation = {"put": name, "contentType": media_type, **as_content(data)}
+        if expiry := duration(ttl):
+            operation["ttl"] = expiry
+        self._writes[name] = (operation, data)
+
+    def delete(self, records: Records[Any], key: str) -> None:
+        """Deletes a record at the commit."""
+        name = self._name(records, key)
+        self._writes[name] = ({"delete": name}, None)
+
+    def _name(self, records: Records[Any], key: str) -> str:
+        if self._is_over:
+            raise InvalidError("the transaction is over: use it only inside its function")
+        return records._prefix + key
+
+    def _check_current(self) -> None:
+        if self._is_stale:
+            raise StaleReadError
+
+    async def _commit(self, fence: int | None) -> None:
+        """Each read has checked the earlier ones, so a transaction without writes needs no commit."""
+        self._is_over = True
+        self._check_current()
+        if self._writes:
+            await self._run([operation for operation, _ in self._writes.values()], fence)
+
+    async def _run(self, operations: list[dict[str, str]], fence: int | None) -> Any:
+        conditions = [{"key": key, "version": version} for key, (version, _) in self._reads.items()]
+        body = json_body({"if": conditions, "then": operations})
+        headers = {"Content-Type": "application/json"} | ({} if fence is None else {"Kringle-Fence": f"{fence:d}"})
+        request = Request("POST", "/v1/transactions", body, headers, is_repeatable=True, timeout=self._timeout())
+        request.is_read = not self._is_over
+        try:
+            return (await self._transport.send(request if request.is_read else request.once())).json()["results"]
+        except ConflictError as conflict:
+            self._is_stale = True
+            raise StaleReadError from conflict

@@ -1,0 +1,243 @@
+"""Runs handlers for the work that the ring hands out: tasks, messages, calls, commands and anycasts."""
+
+from __future__ import annotations
+
+import asyncio
+import contextvars
+import functools
+import inspect
+from collections.abc import Awaitable, Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from typing import Any, Generic, TypeAlias, TypeVar
+
+from . import _tracing
+from ._codec import Codec
+from ._events import Event, EventStream, log, open_stream, reopen_stream
+from ._request import read
+from ._session import Result, Session
+from ._transport import Transport
+from .errors import InvalidError, KringleError
+
+T = TypeVar("T")
+R = TypeVar("R")
+
+Handler: TypeAlias = Callable[[T], Awaitable[R]] | Callable[[T], R]
+"""An ``async def``, which runs on the event loop, or a plain function, which runs in a thread."""
+
+GRACE = 20.0
+_LAST_RESULTS_TIMEOUT = 3.0
+
+
+class Delivery(Generic[T]):
+    """What a handler receives.
+
+    Attributes:
+        data: The bytes as they were sent.
+        headers: The sender's headers, with its trace context.
+        is_cancelled: Whether nobody waits for the outcome any more. A long handler should then stop.
+    """
+
+    def __init__(self, codec: Codec[T], data: bytes, headers: Mapping[str, str]) -> None:
+        self._codec = codec
+        self.data = data
+        self.headers = headers
+        self.is_cancelled = False
+
+    @functools.cached_property
+    def value(self) -> T:
+        """The decoded value. Raises CodecError if the data is not of the handle's type."""
+        return self._codec.decode(self.data)
+
+
+@dataclass(slots=True)
+class Job:
+    """One item of a stream: the handler's argument, and how its outcome becomes a result."""
+
+    delivery: Delivery[Any]
+    handler: Callable[[Any], Any]
+    succeeded: Callable[[Any], Result]
+    failed: Callable[[Exception], Result | None]
+
+
+@dataclass(frozen=True, slots=True)
+class Rules:
+    """What differs between the kinds of work.
+
+    Attributes:
+        is_interruptible: Whether a handler may be cancelled, because the ring runs its work again.
+        is_group: Whether the node takes all work back as soon as the stream is retired.
+    """
+
+    is_interruptible: bool = False
+    is_group: bool = False
+
+
+@dataclass(slots=True)
+class _Running:
+    job: Job
+    has_begun: bool = False
+    is_in_thread: bool = False
+
+
+class Worker:
+    """A registered handler. It reconnects by itself, until it or its client is closed."""
+
+    def __init__(
+        self, transport: Transport, path: str, concurrency: int, rules: Rules, job: Callable[[Event, Session], Job]
+    ) -> None:
+        if concurrency < 1:
+            raise InvalidError(f"the concurrency must be at least 1, was {concurrency}")
+        self._transport = transport
+        self._runtime = transport.runtime()
+        self._path = path
+        self._rules = rules
+        self._job = job
+        self._slots = asyncio.Semaphore(concurrency)
+        self._threads = ThreadPoolExecutor(concurrency, "kringle-handler")
+        self._running: dict[asyncio.Task[None], tuple[Session, int, _Running]] = {}
+        self._closing: asyncio.Task[None] | None = None
+        self._failure: KringleError | None = None
+        self._ended = asyncio.Event()
+
+    async def _start(self) -> Worker:
+        self._session = self._session_of(*await open_stream(self._transport, read(self._path)))
+        self._reader = self._runtime.spawn(self._read())
+        self._runtime.workers.add(self)
+        return self
+
+    async def wait(self) -> None:
+        """Returns when the worker is closed. Raises the error if the ring has ended it, as for a revoked token."""
+        await self._ended.wait()
+        if self._failure:
+            raise self._failure
+
+    async def close(self, grace: float = GRACE) -> None:
+        """Takes no new work, and gives running handlers ``grace`` seconds to finish.
+
+        It then cancels them, and their tasks and messages go back without using up an attempt. A handler in a thread
+        cannot be stopped, and only sees ``is_cancelled``.
+        """
+        if self._transport.started() is self._runtime:
+            await asyncio.shield(self._begin_closing(grace))
+
+    def _begin_closing(self, grace: float) -> asyncio.Task[None]:
+        self._closing = self._closing or self._runtime.spawn(self._drain(grace))
+        return self._closing
+
+    def _session_of(self, stream: EventStream, first: Event) -> Session:
+        return Session(self._transport, stream, first.json()["answers"])
+
+    async def _read(self) -> None:
+        try:
+            while True:
+                session = self._session
+                while event := await session.stream.next():
+                    self._dispatch(session, event)
+                if not self._rules.is_group:
+                    self._cancel(session, None)
+                if self._closing:
+                    return
+                reopened = await reopen_stream(self._transport, session.stream, lambda: read(self._path))
+                self._session = self._session_of(*reopened)
+        except KringleError as failure:
+            log.error("a worker has ended: %s", failure)
+            self._failure = failure
+            self._runtime.end(failure)
+            self._begin_closing(GRACE)
+
+    def _dispatch(self, session: Session, event: Event) -> None:
+        number = int(event.fields["id"])
+        if event.type == "over":
+            self._cancel(session, number)
+        else:
+            running = _Running(self._job(event, session))
+            task = self._runtime.spawn(self._run(session, number, running))
+            self._running[task] = (session, number, running)
+            task.add_done_callback(self._running.pop)
+
+    def _cancel(self, session: Session, number: int | None) -> None:
+        for task, (its_session, its_number, running) in self._running.items():
+            if its_session is session and number in (None, its_number) and not running.job.delivery.is_cancelled:
+                running.job.delivery.is_cancelled = True
+                if self._rules.is_interruptible and running.has_begun and not running.is_in_thread:
+                    task.cancel()
+
+    async def _run(self, session: Session, number: int, running: _Running) -> None:
+        job = running.job
+        # The node counts only the work of the current stream, and a group sends messages ahead.
+        async with self._slots:
+            if not session.stream.is_open or (self._closing and self._rules.is_group):
+                return
+            result = Result.failure("the handler was cancelled")
+            try:
+                if not job.delivery.is_cancelled:
+                    running.has_begun = True
+                    with _tracing.continuing(job.delivery.headers):
+                        result = job.succeeded(await self._call(running))
+            except Exception as failure:
+                result = _failure(job, failure)
+            finally:
+                session.report(number, result)
+
+    async def _call(self, running: _Running) -> Any:
+        handler, delivery = running.job.handler, running.job.delivery
+        if inspect.iscoroutinefunction(handler):
+            return await handler(delivery)
+        running.is_in_thread = True
+        run = contextvars.copy_context().run
+        outcome = await self._runtime.loop.run_in_executor(self._threads, run, _in_thread, handler, delivery)
+        running.is_in_thread = False
+        return await outcome if inspect.isawaitable(outcome) else outcome
+
+    async def _drain(self, grace: float) -> None:
+        session, clock = self._session, self._runtime.loop.time
+        deadline = clock() + grace
+        try:
+            if not session.stream.is_open:
+                self._reader.cancel()
+            elif not self._rules.is_group:
+                await session.retire()
+                await asyncio.wait([self._reader], timeout=max(0, deadline - clock()))
+            if self._running:
+                await asyncio.wait(self._running, timeout=max(0, deadline - clock()))
+            await self._hand_back(session)
+        finally:
+            session.stream.close()
+            self._reader.cancel()
+            for task, (_, _, running) in self._running.items():
+                running.job.delivery.is_cancelled = True
+                task.cancel()
+            self._threads.shutdown(wait=False)
+            self._runtime.workers.discard(self)
+            self._ended.set()
+        if self._running:
+            await asyncio.wait(self._running, timeout=_LAST_RESULTS_TIMEOUT)
+
+    async def _hand_back(self, session: Session) -> None:
+        """A call that has begun is not handed back: its caller must learn that the outcome is unknown."""
+        for its_session, number, running in self._running.values():
+            may_return = self._rules.is_interruptible or not running.has_begun
+            if its_session is session and may_return and not self._rules.is_group:
+                session.report(number, Result(flags={"returned": True}))
+        await session.flush(_LAST_RESULTS_TIMEOUT)
+        if self._rules.is_group and session.stream.is_open:
+            await session.retire()
+
+
+def _in_thread(handler: Callable[[Any], Any], delivery: Delivery[Any]) -> Any:
+    """A future cannot carry StopIteration, and SystemExit would end the event loop."""
+    try:
+        return handler(delivery)
+    except (StopIteration, SystemExit) as failure:
+        raise RuntimeError(f"the handler raised {failure!r}") from failure
+
+
+def _failure(job: Job, failure: Exception) -> Result:
+    try:
+        if expected := job.failed(failure):
+            return expected
+    except KringleError as invalid:
+        failure = invalid
+    log.warning("a handler has failed", exc_info=failure)
+    return Result.failure(f"{type(failure).__name__}: {failure}")

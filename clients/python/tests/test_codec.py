@@ -1,0 +1,109 @@
+"""Values, without a ring."""
+
+import dataclasses
+import datetime
+import enum
+import json
+import uuid
+from typing import Any, Literal
+
+import pydantic
+import pytest
+
+from kringle import CodecError
+from kringle._codec import Codec
+from kringle._events import EventParser
+
+
+class Size(enum.Enum):
+    """An enumeration."""
+
+    SMALL = "SMALL"
+
+
+@dataclasses.dataclass(frozen=True)
+class Item:
+    """A nested dataclass."""
+
+    name: str
+    count: int = 1
+
+
+@dataclasses.dataclass
+class Cart:
+    """A dataclass with a list."""
+
+    owner: Item
+    items: list[Item]
+
+
+class Model(pydantic.BaseModel):
+    """A model whose field has another name in JSON."""
+
+    first_name: str = pydantic.Field(alias="firstName")
+
+
+@pytest.mark.parametrize(
+    ("of", "value"),
+    [
+        (Cart, Cart(Item("ann"), [Item("tea", 2**63)])),
+        (dict[int, tuple[str, float]], {7: ("a", 0.5)}),
+        (list[Item | None], [None, Item("tea")]),
+        (frozenset[Size], frozenset([Size.SMALL])),
+        (list[bytes], [b"\xff"]),
+        (Literal["a", "b"], "b"),
+        (uuid.UUID, uuid.UUID(int=7)),
+        (datetime.datetime, datetime.datetime(2026, 1, 2, 3, 4, 5, 6, datetime.timezone.utc)),
+        (list[Model], [Model(firstName="Ada")]),
+    ],
+)
+def test_values_read_back_as_their_type(of: Any, value: object) -> None:
+    codec: Codec[object] = Codec(of)
+    assert codec.decode(codec.encode(value)) == value
+
+
+def test_reads_the_times_of_java() -> None:
+    read = Codec[datetime.datetime](datetime.datetime).decode(b'"2026-10-25T02:30:00.123456789Z"')
+    assert read == datetime.datetime(2026, 10, 25, 2, 30, 0, 123456, datetime.timezone.utc)
+
+
+@pytest.mark.parametrize(
+    ("of", "data"),
+    [(int, b"true"), (int, b"1.5"), (str, b"7"), (Item, b"{}"), (Item, b'{"name":1}'), (Model, b"{}"), (Any, b"\xff")],
+)
+def test_data_of_another_type_is_refused(of: Any, data: bytes) -> None:
+    with pytest.raises(CodecError):
+        Codec[object](of).decode(data)
+
+
+@pytest.mark.parametrize("value", [object(), float("inf"), "\ud800", {(1, 2): 3}])
+def test_values_without_a_json_form_are_refused(value: object) -> None:
+    with pytest.raises(CodecError):
+        Codec[object]().encode(value)
+
+
+def test_replacing_a_value_keeps_the_fields_that_its_class_lacks() -> None:
+    tea, jam = {"name": "tea", "count": 1, "gift": True}, {"name": "jam", "count": 1, "gift": False}
+    stored = json.dumps({"owner": {"name": "ann", "count": 1, "age": 7}, "items": [tea, jam], "coupon": "x"}).encode()
+
+    def replaced(items: list[Item]) -> Any:
+        return json.loads(Codec[Cart](Cart).encode_typed(Cart(Item("bob"), items), stored)[0])
+
+    assert replaced([Item("milk"), Item("jam"), Item("tea")]) == {
+        "owner": {"name": "bob", "count": 1, "age": 7},
+        "items": [{"name": "milk", "count": 1}, jam, tea],
+        "coupon": "x",
+    }
+    assert replaced([Item("tea", 5), Item("jam")])["items"] == [{**tea, "count": 5}, jam]
+
+
+def test_a_removed_key_of_a_dict_stays_removed() -> None:
+    assert Codec[dict[str, int]](dict[str, int]).encode_typed({"a": 1}, b'{"a":1,"b":2}')[0] == b'{"a":1}'
+
+
+def test_events_do_not_depend_on_where_chunks_end() -> None:
+    stream = ": hi\n\nid: 1\nevent: message\ndata:  é\ndata: \n\nevent: current\ndata: {}\n\n".encode()
+    for size in range(1, len(stream) + 1):
+        parser = EventParser()
+        events = [event for at in range(0, len(stream), size) for event in parser.feed(stream[at : at + size])]
+        assert [(event.type, event.data) for event in events] == [("message", " é\n".encode()), ("current", b"{}")]

@@ -1,0 +1,152 @@
+"""What only Python has. It needs a ring in $KRINGLE_PROFILE; the common behaviour is in clients/scenarios."""
+
+import asyncio
+import io
+import os
+import subprocess
+import sys
+import threading
+import uuid
+from collections.abc import AsyncIterator, Awaitable, Callable
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+from opentelemetry import trace
+from opentelemetry.sdk.trace import TracerProvider
+
+import kringle
+import kringle.blocking
+
+FORKING = """
+import os, sys, kringle.blocking
+ring, name = kringle.blocking.connect(), sys.argv[1]
+ring.service(name).host(lambda call: os.getpid())
+messages = ring.topic(name).subscribe()
+with ring.lease(name) as lease:
+    if (child := os.fork()) == 0:
+        assert ring.service(name).call("k", 1) == os.getppid() and not lease.is_held
+        ring.topic(name).publish("from the child")
+        ring.close()
+        sys.exit()
+    assert os.waitpid(child, 0)[1] == 0
+    assert next(messages).value == "from the child"
+    assert ring.service(name).call("k", 1) == os.getpid() and lease.is_held
+    try:
+        ring.lease(name)
+    except kringle.LeaseTakenError:
+        print("still held")
+ring.close()
+"""
+
+
+def with_ring(test: Callable[[kringle.Client, str], Awaitable[None]]) -> Callable[[], None]:
+    async def main() -> None:
+        async with kringle.connect() as ring:
+            await asyncio.wait_for(test(ring, uuid.uuid4().hex), 60)
+
+    return lambda: asyncio.run(main())
+
+
+def test_a_forked_child_leaves_the_connections_and_leases_of_its_parent_alone() -> None:
+    result = subprocess.run([sys.executable, "-c", FORKING, uuid.uuid4().hex], capture_output=True, timeout=60)
+    assert (result.stdout, result.stderr) == (b"still held\n", b"")
+
+
+def test_threads_share_a_client_and_run_their_own_functions() -> None:
+    name = uuid.uuid4().hex
+
+    def update(_: int) -> bool:
+        return ring.store.update(name + threading.current_thread().name, lambda _: threading.get_ident()) == (
+            threading.get_ident()
+        )
+
+    with kringle.blocking.connect() as ring, ThreadPoolExecutor(8) as threads:
+        assert sorted(threads.map(ring.store.increment, [name] * 100)) == list(range(1, 101))
+        assert all(threads.map(update, range(8)))
+
+
+def test_connects_with_a_url_and_a_token_in_the_environment(monkeypatch: pytest.MonkeyPatch) -> None:
+    profile = Path(os.environ["KRINGLE_PROFILE"])
+    monkeypatch.delenv("KRINGLE_PROFILE")
+    monkeypatch.setenv("KRINGLE_NODE", profile.read_text().partition("node = ")[2].partition(",")[0])
+    monkeypatch.setenv("KRINGLE_TOKEN", profile.with_name("client.token").read_text())
+    monkeypatch.setenv("KRINGLE_CA", str(profile.with_name("ring.crt")))
+    with kringle.blocking.connect() as ring:
+        assert ring.store.increment(uuid.uuid4().hex) == 1
+
+
+def test_uploads_paths_and_open_files(tmp_path: Path) -> None:
+    content = os.urandom(700_000)
+    (tmp_path / "file").write_bytes(content)
+    with kringle.blocking.connect() as ring:
+        stored = ring.blobs.put(tmp_path / "file")
+        assert ring.blobs.put(io.BytesIO(content)) == stored
+        assert b"".join(ring.blobs.read(stored.id)) == content
+        with pytest.raises(FileNotFoundError):
+            ring.blobs.put(tmp_path / "missing")
+
+
+@with_ring
+async def test_a_source_that_fails_stores_no_blob(ring: kringle.Client, name: str) -> None:
+    async def source() -> AsyncIterator[bytes]:
+        yield b"the first half"
+        raise EOFError
+
+    with pytest.raises(EOFError):
+        await ring.blobs.put(source(), name=name)
+    with pytest.raises(kringle.NotFoundError):
+        await anext(ring.blobs.read(name))
+
+
+@with_ring
+async def test_a_lost_lease_cancels_its_body(ring: kringle.Client, name: str) -> None:
+    with pytest.raises(kringle.LeaseLostError, match="closed"):
+        async with ring.lease(name):
+            closing = asyncio.ensure_future(ring.close())
+            await asyncio.Event().wait()
+    await closing
+
+
+@with_ring
+async def test_a_timed_out_attempt_cancels_its_coroutine(ring: kringle.Client, name: str) -> None:
+    ended = asyncio.Event()
+
+    async def hang(_: kringle.Task[int]) -> None:
+        try:
+            await asyncio.Event().wait()
+        finally:
+            ended.set()
+
+    await ring.queue(name, int).work(hang)
+    await ring.queue(name, int).enqueue(1, attempt_timeout=1, max_attempts=1)
+    await ended.wait()
+
+
+@with_ring
+async def test_a_cancelled_read_loses_no_message(ring: kringle.Client, name: str) -> None:
+    async with ring.topic(name, int).subscribe() as messages:
+        with pytest.raises(asyncio.TimeoutError):
+            await asyncio.wait_for(anext(messages), 0.05)
+        await ring.topic(name, int).publish(7)
+        assert (await anext(messages)).value == 7
+
+
+@with_ring
+async def test_more_calls_than_may_be_in_flight_wait_their_turn(ring: kringle.Client, name: str) -> None:
+    sums = await asyncio.gather(*(ring.store.increment(name, timeout=50) for _ in range(400)))
+    assert sorted(sums) == list(range(1, 401))
+
+
+def test_handlers_continue_the_trace_of_their_caller() -> None:
+    with kringle.blocking.connect() as ring:
+        service = ring.service(uuid.uuid4().hex, int, int)
+        service.host(lambda _: trace.get_current_span().get_span_context().trace_id)
+        with TracerProvider().get_tracer("test").start_as_current_span("call") as span:
+            assert service.call("k", 1) == span.get_span_context().trace_id
+
+
+def types_reach_the_blocking_client(ring: kringle.blocking.Client) -> tuple[int | None, str]:
+    """Only mypy runs this. It also reports an ignore that is not needed."""
+    ring.map("m", int).put("k", "text")  # type: ignore[arg-type]
+    return ring.map("m", int).get("k"), ring.service("s", int, str).call("k", 1)
