@@ -32,7 +32,7 @@ public final class Checkout {
     List<Path> found = new ArrayList<>();
     try (Stream<Path> entries = Files.list(folder)) {
       for (Path entry : entries.sorted().toList()) {
-        if (!entry.endsWith("target") && !entry.endsWith(".git")) {
+        if (Stream.of("target", ".git", "node_modules").noneMatch(entry::endsWith)) {
           found.addAll(Files.isDirectory(entry) ? files(entry) : List.of(entry));
         }
       }

@@ -1,0 +1,49 @@
+import { type Codec, decode, encode } from "./codec.js";
+import type { Options } from "./options.js";
+import { duration, query, read, segment, write } from "./request.js";
+import type { Transport } from "./transport.js";
+
+/**
+ * A cache with values of one type, which it may evict at any time. It need not be created. A key has up to 800 bytes,
+ * and a value up to 900 KiB.
+ *
+ * @example
+ * const prices = ring.cache<number>("prices");
+ * await prices.put("apple", 0.07, { ttl: 3_600_000 });
+ * console.log(await prices.get("apple"));
+ */
+export class Cache<T> {
+  readonly #transport: Transport;
+  readonly #path: string;
+  readonly #codec: Codec<T>;
+
+  /** @internal */
+  constructor(transport: Transport, name: string, codec: Codec<T>) {
+    this.#transport = transport;
+    this.#path = `/v1/caches/${segment(name)}/`;
+    this.#codec = codec;
+  }
+
+  /** Returns the value, or undefined on a miss. */
+  async get(key: string, options?: Options): Promise<T | undefined> {
+    const response = await this.#transport.find(read(this.#path + segment(key), options));
+    return response && decode(this.#codec, response.body);
+  }
+
+  /**
+   * Stores a value for `ttl` milliseconds, by default ten minutes. After a lost connection it throws an
+   * OutcomeUnknownError, because a second copy could undo an invalidation.
+   */
+  async put(key: string, value: T, options: Options & { ttl?: number } = {}): Promise<void> {
+    const path = this.#path + segment(key) + query({ ttl: duration(options.ttl) });
+    await this.#transport.send(write("PUT", path, encode(this.#codec, value), options));
+  }
+
+  /** Removes a key, also from the near caches of Java applications. */
+  async invalidate(key: string, options: Options = {}): Promise<void> {
+    await this.#transport.send({
+      ...write("DELETE", this.#path + segment(key), undefined, options),
+      isRepeatable: true,
+    });
+  }
+}

@@ -1,0 +1,226 @@
+import { bytes, type Codec, type Content, contentOf, decode, encode } from "./codec.js";
+import { StaleReadError, untilNoConflict } from "./conflicts.js";
+import { CodecError, ConflictError } from "./errors.js";
+import type { Options, WriteOptions } from "./options.js";
+import {
+  checkName,
+  duration,
+  type Long,
+  once,
+  query,
+  read,
+  type Request,
+  type Response,
+  segment,
+  write,
+} from "./request.js";
+import type { Transport } from "./transport.js";
+import { Watch } from "./watches.js";
+
+const PAGE = 500;
+
+/** A value with its version, which every write raises. */
+export interface StoredRecord<T> {
+  readonly key: string;
+  readonly value: T;
+  readonly version: bigint;
+}
+
+/** A write that may set an expiry. */
+export interface ExpiringOptions extends WriteOptions {
+  /** The time to live, in milliseconds. */
+  ttl?: number;
+}
+
+/** A write with a condition, which throws a ConflictError if that does not hold. */
+export interface DeleteOptions extends WriteOptions {
+  ifVersion?: bigint;
+}
+
+/** What `put` takes. */
+export interface PutOptions extends ExpiringOptions, DeleteOptions {
+  ifAbsent?: boolean;
+}
+
+/**
+ * The records under one key prefix, with values of one type. Every operation is linearizable, and a write takes effect
+ * once however often it is retried. A key has up to 1 024 bytes with its prefix, and a value up to 900 KiB.
+ *
+ * @example
+ * const carts = ring.map<Cart>("carts");
+ * await carts.put("ada", { items: ["tea"] }, { ttl: 1_800_000 });
+ * await carts.update("ada", (cart) => cart && { ...cart, items: [...cart.items, "milk"] });
+ */
+export class Records<T> {
+  /** @internal */
+  readonly codec: Codec<T>;
+  readonly #transport: Transport;
+  readonly #prefix: string;
+
+  /** @internal */
+  constructor(transport: Transport, prefix: string, codec: Codec<T>) {
+    this.#transport = transport;
+    this.#prefix = prefix;
+    this.codec = codec;
+  }
+
+  /** Returns the value, or undefined if there is none. */
+  async get(key: string, options?: Options): Promise<T | undefined> {
+    return (await this.getRecord(key, options))?.value;
+  }
+
+  /** Returns the value with its version, or undefined if there is none. */
+  async getRecord(key: string, options?: Options): Promise<StoredRecord<T> | undefined> {
+    const response = await this.#transport.find(read(this.#path("kv", key), options));
+    return response && { key, version: response.version(), value: decode(this.codec, response.body) };
+  }
+
+  /** Writes a value, and returns its version. It replaces any expiry. */
+  async put(key: string, value: T, options: PutOptions = {}): Promise<bigint> {
+    const path = this.#path("kv", key) + query({ ttl: duration(options.ttl) });
+    const request = guarded("PUT", path, this.encode(value), options);
+    request.headers["content-type"] = this.contentTypeOf(value);
+    if (options.ifAbsent) request.headers["if-none-match"] = "*";
+    return (await this.#transport.send(request)).version();
+  }
+
+  /** Deletes a record, and returns whether it had a value. */
+  async delete(key: string, options: DeleteOptions = {}): Promise<boolean> {
+    return !!(await this.#transport.find(guarded("DELETE", this.#path("kv", key), undefined, options)));
+  }
+
+  /**
+   * Replaces the value with the result of `change`, and returns that. Undefined stands for no value.
+   *
+   * `change` runs again if another write comes in between, so it must have no side effects. The record keeps its
+   * expiry unless `ttl` is given. Throws a ConflictError if all attempts until the deadline conflict.
+   */
+  async update<R extends T | undefined>(
+    key: string,
+    change: (old: T | undefined) => R | Promise<R>,
+    options: ExpiringOptions = {},
+  ): Promise<R> {
+    return untilNoConflict(this.#transport.timeoutOf(options), options.signal, async (left) => {
+      const old = await this.#transport.find(read(this.#path("kv", key), left()));
+      const value = await change(old && decode(this.codec, old.body));
+      await this.#replace(key, old, value, { ...options, ...left() }).catch((error) => {
+        throw error instanceof ConflictError ? new StaleReadError() : error;
+      });
+      return value;
+    });
+  }
+
+  /** Adds to a 64-bit counter, and returns the sum. `ttl` applies only if this creates the counter. */
+  async increment(key: string, by: number | bigint = 1, options: ExpiringOptions = {}): Promise<bigint> {
+    const path = this.#path("counters", key) + query({ by, ttl: duration(options.ttl) });
+    const response = await this.#transport.send(guarded("POST", path, undefined, options));
+    return BigInt(response.json<{ value: Long }>().value);
+  }
+
+  /** Sets the time to live in milliseconds, or removes it if `ttl` is null. Returns whether the key has a value. */
+  async expire(key: string, ttl: number | null, options: WriteOptions = {}): Promise<boolean> {
+    const path = this.#path("expiry", key) + query({ ttl: duration(ttl ?? undefined) });
+    return !!(await this.#transport.find(guarded(ttl === null ? "DELETE" : "PUT", path, undefined, options)));
+  }
+
+  /** Returns the milliseconds until a record expires; undefined if it does not, or has no value. */
+  async ttl(key: string, options?: Options): Promise<number | undefined> {
+    const response = await this.#transport.find(read(this.#path("expiry", key), options));
+    return response?.json<{ ttlMillis?: number }>().ttlMillis;
+  }
+
+  /** Counts the keys with a prefix. Millions of keys need a longer timeout. */
+  async count(prefix = "", options: Options = {}): Promise<number> {
+    const request = read("/v1/kv:count" + query({ prefix: this.nameOf(prefix) }), options);
+    request.hold = this.#transport.timeoutOf(options);
+    return (await this.#transport.send(request)).json<{ count: number }>().count;
+  }
+
+  /** Yields the records with a prefix, by their UTF-8 bytes. It is no snapshot; the timeout is per page. */
+  async *scan(prefix = "", options?: Options): AsyncGenerator<StoredRecord<T>, void> {
+    for await (const each of this.#list<Content & { key: string; version: Long }>("kv", "records", prefix, options)) {
+      const key = each.key.slice(this.#prefix.length);
+      yield { key, version: BigInt(each.version), value: decode(this.codec, contentOf(each)) };
+    }
+  }
+
+  /** Like {@link scan}, without reading the values. */
+  async *keys(prefix = "", options?: Options): AsyncGenerator<string, void> {
+    for await (const key of this.#list<string>("kv:keys", "keys", prefix, options)) {
+      yield key.slice(this.#prefix.length);
+    }
+  }
+
+  /** Returns the current state of a key, and then its changes, until the signal aborts. */
+  async watch(key: string, { signal }: Pick<Options, "signal"> = {}): Promise<Watch<T>> {
+    return new Watch(this.#transport, query({ key: this.nameOf(key) }), this.#prefix, this.codec).open(signal);
+  }
+
+  /** Returns the current records with a prefix, and then their changes, until the signal aborts. */
+  async watchPrefix(prefix = "", { signal }: Pick<Options, "signal"> = {}): Promise<Watch<T>> {
+    return new Watch(this.#transport, query({ prefix: this.nameOf(prefix) }), this.#prefix, this.codec).open(signal);
+  }
+
+  /** @internal */
+  nameOf(key: string): string {
+    return this.#prefix + checkName(key);
+  }
+
+  /** @internal */
+  encode(value: T): Buffer {
+    if (value === undefined || value === null) {
+      throw new CodecError(`${value} stands for no value: delete the record instead`);
+    }
+    return encode(this.codec, value);
+  }
+
+  /** @internal */
+  contentTypeOf(value: T): string {
+    return (value instanceof Uint8Array ? bytes : this.codec).contentType;
+  }
+
+  #path(route: string, key: string): string {
+    return `/v1/${route}/${segment(this.nameOf(key))}`;
+  }
+
+  async #replace(
+    key: string,
+    old: Response | undefined,
+    value: T | undefined,
+    options: ExpiringOptions,
+  ): Promise<void> {
+    if (value === undefined) {
+      if (old) await this.delete(key, { ...options, ifVersion: old.version() });
+    } else if (!old) {
+      await this.put(key, value, { ...options, ifAbsent: true });
+    } else {
+      const path = this.#path("kv", key) + query({ ttl: duration(options.ttl), "keep-ttl": options.ttl === undefined });
+      const request = guarded("PUT", path, this.encode(value), { ...options, ifVersion: old.version() });
+      request.headers["content-type"] = old.header("content-type") ?? this.contentTypeOf(value);
+      await this.#transport.send(request);
+    }
+  }
+
+  async *#list<I>(route: string, field: string, prefix: string, options?: Options): AsyncGenerator<I> {
+    let after: string | undefined;
+    do {
+      const path = `/v1/${route}` + query({ prefix: this.nameOf(prefix), limit: PAGE, after });
+      const page = (await this.#transport.send(read(path, options))).json<Record<string, I[]> & { next?: string }>();
+      yield* page[field] ?? [];
+      after = page.next;
+    } while (after);
+  }
+}
+
+/** @internal Returns a write that takes effect once, with its condition and fence. */
+export function guarded(
+  method: Request["method"],
+  path: string,
+  body: Buffer | undefined,
+  options: DeleteOptions,
+): Request {
+  const request = once(write(method, path, body, options));
+  if (options.ifVersion !== undefined) request.headers["if-match"] = `"${options.ifVersion}"`;
+  if (options.fence !== undefined) request.headers["kringle-fence"] = String(options.fence);
+  return request;
+}

@@ -1,0 +1,152 @@
+import { type Codec, type Content, contentOf, encode, json, reasonOf } from "./codec.js";
+import { NonRetryableError, RetryAfterError } from "./errors.js";
+import type { Event } from "./events.js";
+import type { Options, SendOptions, WorkOptions } from "./options.js";
+import { duration, message, millis, once, query, read, segment } from "./request.js";
+import { failure, type Result, type Session } from "./session.js";
+import type { Transport } from "./transport.js";
+import { Delivery, type Handler, type Job, Worker } from "./workers.js";
+
+const MAX_RESULT_BYTES = 64 << 10;
+
+/** What `enqueue` takes. The tasks guide describes all options, whose durations are milliseconds here. */
+export interface EnqueueOptions extends SendOptions {
+  delay?: number;
+  /** If a task with this key exists, `enqueue` returns its id instead. */
+  unique?: string;
+  /** The tasks of a lane run one at a time, in order. */
+  lane?: string;
+  tenant?: string;
+  priority?: number;
+  maxAttempts?: number;
+  attemptTimeout?: number;
+  expireAfter?: number;
+  retryDelay?: number;
+}
+
+/** The state of a task. */
+export interface TaskStatus {
+  readonly id: string;
+  readonly state: "waiting" | "running" | "done" | "dead" | "cancelled" | "expired";
+  readonly attempt: number;
+  /** Why it waits or has failed. */
+  readonly reason: string;
+  /** The bytes that its handler has returned. */
+  readonly result: Uint8Array | undefined;
+}
+
+interface AttemptJson extends Content {
+  task: string;
+  attempt: number;
+  maxAttempts: number;
+  timeoutMillis: number;
+  headers: Record<string, string>;
+}
+
+/** One attempt to run a task. */
+export class Task<T> extends Delivery<T> {
+  /** Stays the same in all attempts, so it can deduplicate their effects. */
+  readonly id: string;
+  /** From 1 to `maxAttempts`. */
+  readonly attempt: number;
+  readonly maxAttempts: number;
+  /** The milliseconds that the attempt may run, from its start or its last heartbeat. */
+  readonly timeout: number;
+  readonly #sendHeartbeat: () => unknown;
+  #nextHeartbeat = 0;
+
+  /** @internal */
+  constructor(codec: Codec<T>, attempt: AttemptJson, sendHeartbeat: () => unknown) {
+    super(codec, contentOf(attempt), attempt.headers);
+    this.id = attempt.task;
+    this.attempt = attempt.attempt;
+    this.maxAttempts = attempt.maxAttempts;
+    this.timeout = attempt.timeoutMillis;
+    this.#sendHeartbeat = sendHeartbeat;
+  }
+
+  /** Restarts the timeout, and returns false once the attempt is cancelled. */
+  heartbeat(): boolean {
+    if (!this.isCancelled && performance.now() >= this.#nextHeartbeat) {
+      this.#nextHeartbeat = performance.now() + Math.min(1000, this.timeout / 20);
+      this.#sendHeartbeat();
+    }
+    return !this.isCancelled;
+  }
+}
+
+/**
+ * A queue with tasks of one type, of up to 256 KiB. Each runs at least once. It need not be created.
+ *
+ * @example
+ * const mail = ring.queue<Mail>("mail");
+ * await mail.enqueue({ to: "ann" }, { delay: 60_000 });
+ * await mail.work((task) => send(task.value), { concurrency: 8 });
+ */
+export class Queue<T> {
+  readonly #transport: Transport;
+  readonly #path: string;
+  readonly #codec: Codec<T>;
+
+  /** @internal */
+  constructor(transport: Transport, name: string, codec: Codec<T>) {
+    this.#transport = transport;
+    this.#path = "/v1/queues/" + segment(name);
+    this.#codec = codec;
+  }
+
+  /** Stores a task on a majority of the queue's replicas, and returns its id. */
+  async enqueue(value: T, options: EnqueueOptions = {}): Promise<string> {
+    const parameters = query({
+      in: duration(options.delay),
+      unique: options.unique,
+      lane: options.lane,
+      tenant: options.tenant,
+      priority: options.priority,
+      "max-attempts": options.maxAttempts,
+      timeout: duration(options.attemptTimeout),
+      "expire-after": duration(options.expireAfter),
+      "retry-delay": duration(options.retryDelay),
+    });
+    const request = message(`${this.#path}/tasks${parameters}`, encode(this.#codec, value), options);
+    return (await this.#transport.send(once(request, options.idempotencyKey))).json<{ id: string }>().id;
+  }
+
+  /** Returns the state of a task; undefined if the queue does not know it, or no longer remembers it. */
+  async status(task: string, options?: Options): Promise<TaskStatus | undefined> {
+    const response = await this.#transport.find(read(`${this.#path}/tasks/${segment(task)}`, options));
+    if (!response) return undefined;
+    const { id, state, attempt, reason, result } = response.json<Omit<TaskStatus, "result"> & { result?: Content }>();
+    return { id, state, attempt, reason, result: result && contentOf(result) };
+  }
+
+  /**
+   * Runs tasks, by default one at a time. What the handler returns is the task's result, unless it exceeds 64 KiB. If
+   * it throws, the task is retried; see NonRetryableError and RetryAfterError. The task's signal aborts when its
+   * attempt times out or goes to another worker.
+   */
+  async work(handler: Handler<Task<T>>, { concurrency = 1 }: WorkOptions = {}): Promise<Worker> {
+    const job = (event: Event, session: Session): Job => {
+      const task = new Task(this.#codec, event.json(), () => session.tell("POST", `/${event.id}/heartbeat`));
+      return { delivery: task, run: async () => this.#done(await handler(task)), failed };
+    };
+    const path = `${this.#path}/work${query({ concurrency, confirm: true, heartbeats: true })}`;
+    return Worker.start(this.#transport, { path, concurrency, job, isReturnable: true });
+  }
+
+  /** The task has had its effect, so a bad result must not make it run again. */
+  #done(result: unknown): Result {
+    try {
+      const body = result === undefined || result === null ? undefined : encode(json, result);
+      return body && body.length <= MAX_RESULT_BYTES ? { body } : {};
+    } catch (error) {
+      this.#transport.logger.warn(`a task is done, but its result is discarded: ${reasonOf(error)}`);
+      return {};
+    }
+  }
+}
+
+function failed(error: unknown): Result | undefined {
+  if (error instanceof RetryAfterError) return failure(error, { retryAfterMillis: millis(error.delay) });
+  return error instanceof NonRetryableError ? failure(error, { noRetry: true }) : undefined;
+}

@@ -1,0 +1,215 @@
+import { type Codec, type Content, contentOf, decode, encode, json } from "./codec.js";
+import { DeclineError, MissedMessagesError, NonRetryableError } from "./errors.js";
+import type { Event, EventStream } from "./events.js";
+import { Feed } from "./feed.js";
+import type { SendOptions, WorkOptions } from "./options.js";
+import { duration, type Long, message, once, query, segment } from "./request.js";
+import { failure, Session } from "./session.js";
+import type { Transport } from "./transport.js";
+import { Delivery, type Handler, type Job, Worker } from "./workers.js";
+
+const MIN_PREFETCH = 16;
+
+/** Where a new subscription or group begins: at the next message, the oldest retained one, or a sequence number. */
+export type Start = "now" | "oldest" | bigint;
+
+/** What `subscribe` takes. */
+export interface SubscribeOptions {
+  start?: Start;
+  /**
+   * A name under which the ring remembers the position, and keeps the unread messages. Asking for the next message
+   * acknowledges the previous one, so the message that a process was handling comes again.
+   */
+  durable?: string;
+  /** Ends the iteration with the signal's reason. */
+  signal?: AbortSignal;
+}
+
+/** What `consume` takes. Times are milliseconds. */
+export interface ConsumeOptions extends WorkOptions {
+  start?: Start;
+  /** After so many (16), a message becomes a dead letter. */
+  maxAttempts?: number;
+  /** The first back-off after a failed attempt (500). */
+  retryDelay?: number;
+  /** How long a handler may take (30 000). */
+  ackTimeout?: number;
+  /** Is told if the topic has dropped unread messages. By default that is logged. */
+  onMissed?: Handler<MissedMessagesError>;
+}
+
+/** What `anycast` takes. */
+export interface AnycastOptions<R> extends Omit<SendOptions, "idempotencyKey"> {
+  /** The message may be handled twice, so the search continues after a lost subscriber or connection. */
+  idempotent?: boolean;
+  /** The format of the reply; JSON by default. */
+  reply?: Codec<R>;
+}
+
+/** A published message. */
+export class Message<T> extends Delivery<T> {
+  /** Its place in the topic, from 1. */
+  readonly sequence: bigint;
+  /** How often a group has delivered it, from 1. */
+  readonly attempt: number;
+  /** When it was published. */
+  readonly time: Date;
+
+  /** @internal */
+  constructor(codec: Codec<T>, { type, data, id, fields }: Event) {
+    super(codec, Buffer.from(data, type === "binary" ? "base64" : "utf8"), JSON.parse(fields.headers ?? "{}"));
+    this.sequence = BigInt(id);
+    this.attempt = Number(fields.delivery ?? 1);
+    this.time = new Date(fields.time ?? 0);
+  }
+}
+
+/**
+ * The messages of a topic, each once and in order, also across reconnections. Throws a MissedMessagesError if the
+ * topic has dropped messages before they were read; iterate again to go on.
+ */
+export class Subscription<T> extends Feed<Message<T>> {
+  readonly #codec: Codec<T>;
+  #session: Session | undefined;
+  #last: Message<T> | undefined;
+  #unacknowledged: string | undefined;
+
+  /** @internal */
+  constructor(transport: Transport, path: string, codec: Codec<T>) {
+    super(transport, path);
+    this.#codec = codec;
+  }
+
+  /** Acknowledges the current message of a durable subscription now, as before leaving the loop. */
+  async acknowledge(): Promise<void> {
+    this.#acknowledge();
+    await this.#session?.flush();
+  }
+
+  /** @internal */
+  protected opened(stream: EventStream, first: Event): void {
+    const { answers } = first.json<{ answers?: string }>();
+    this.position = first.id || this.position;
+    if (answers) this.#session = new Session(this.transport, stream, answers);
+  }
+
+  /** @internal */
+  protected async advance(): Promise<Message<T> | undefined> {
+    this.#acknowledge();
+    const event = await this.nextEvent();
+    if (!event) return undefined;
+    this.position = this.#unacknowledged = event.id;
+    if (event.type === "missed") throw missed(event);
+    const next = new Message(this.#codec, event);
+    const last = this.#last;
+    // A durable subscription resumes at its stored offset. The time tells a new topic of the same name apart.
+    const isRepeated = this.#session && last && next.sequence <= last.sequence && next.time <= last.time;
+    return isRepeated ? undefined : (this.#last = next);
+  }
+
+  /** @internal */
+  protected override async leave(): Promise<void> {
+    const session = this.#session;
+    if (!session?.stream.isOpen) return;
+    await session.flush();
+    await session.retire();
+  }
+
+  #acknowledge(): void {
+    if (this.#unacknowledged) this.#session?.report(this.#unacknowledged, {});
+    this.#unacknowledged = undefined;
+  }
+}
+
+/**
+ * A topic with messages of one type, of up to 16 MiB. It need not be created.
+ *
+ * @example
+ * const news = ring.topic<string>("news");
+ * const messages = await news.subscribe();
+ * await news.publish("fresh kringles");
+ * for await (const message of messages) console.log(message.value);
+ */
+export class Topic<T> {
+  readonly #transport: Transport;
+  readonly #path: string;
+  readonly #codec: Codec<T>;
+
+  /** @internal */
+  constructor(transport: Transport, name: string, codec: Codec<T>) {
+    this.#transport = transport;
+    this.#path = "/v1/topics/" + segment(name);
+    this.#codec = codec;
+  }
+
+  /** Stores a message on a majority of the topic's replicas, and returns its sequence number. */
+  async publish(value: T, options: SendOptions = {}): Promise<bigint> {
+    const request = once(message(this.#path, encode(this.#codec, value), options), options.idempotencyKey);
+    return BigInt((await this.#transport.send(request)).json<{ sequence: Long }>().sequence);
+  }
+
+  /** Returns every message from `start` on. */
+  async subscribe({ start, durable, signal }: SubscribeOptions = {}): Promise<Subscription<T>> {
+    const path = this.#path + query({ from: start, durable, heartbeats: durable !== undefined });
+    return new Subscription(this.#transport, path, this.#codec).open(signal);
+  }
+
+  /**
+   * Joins a consumer group, whose members share the messages, by default one at a time. Each is handled at least
+   * once. A handler that throws gets the message again; a NonRetryableError makes it a dead letter.
+   */
+  async consume(group: string, handler: Handler<Message<T>>, options: ConsumeOptions = {}): Promise<Worker> {
+    const { concurrency = 1, onMissed = (gap) => this.#transport.logger.warn(`group ${group}: ${gap.message}`) } =
+      options;
+    const parameters = query({
+      group,
+      from: options.start,
+      concurrency: Math.max(MIN_PREFETCH, concurrency),
+      "max-attempts": options.maxAttempts,
+      "retry-delay": duration(options.retryDelay),
+      "ack-timeout": duration(options.ackTimeout),
+      heartbeats: true,
+    });
+    const job = (event: Event): Job => {
+      const next = event.type === "missed" ? undefined : new Message(this.#codec, event);
+      return {
+        delivery: next ?? new Delivery(json, Buffer.alloc(0), {}),
+        run: async () => (await (next ? handler(next) : onMissed(missed(event))), {}),
+        failed: (error) => (error instanceof NonRetryableError ? failure(error, { noRetry: true }) : undefined),
+      };
+    };
+    return Worker.start(this.#transport, { path: this.#path + parameters, concurrency, job, isGroup: true });
+  }
+
+  /**
+   * Offers a message to one subscriber at a time, and returns the reply of the first that accepts it. The message is
+   * not stored. Throws a NotFoundError if all decline.
+   */
+  async anycast<R = unknown>(value: T, options: AnycastOptions<R> = {}): Promise<R> {
+    const { idempotent, reply = json } = options;
+    const request = message(`${this.#path}/anycast${query({ idempotent })}`, encode(this.#codec, value), options);
+    const hold = this.#transport.timeoutOf(options);
+    const response = await this.#transport.send({ ...request, isRepeatable: idempotent, hold, passesDeadline: true });
+    return decode(reply, response.body);
+  }
+
+  /** Answers anycasts with the handler's result. A handler that throws declines; a DeclineError is not logged. */
+  async accept(handler: Handler<Delivery<T>>, { concurrency = 1 }: WorkOptions = {}): Promise<Worker> {
+    const job = (event: Event): Job => {
+      const offer = event.json<Content & { headers: Record<string, string> }>();
+      const delivery = new Delivery(this.#codec, contentOf(offer), offer.headers);
+      return {
+        delivery,
+        run: async () => ({ body: encode(json, (await handler(delivery)) ?? null) }),
+        failed: (error) => (error instanceof DeclineError ? failure(error) : undefined),
+      };
+    };
+    const path = `${this.#path}/anycast${query({ concurrency, confirm: true, heartbeats: true })}`;
+    return Worker.start(this.#transport, { path, concurrency, job });
+  }
+}
+
+function missed(event: Event): MissedMessagesError {
+  const gap = event.json<{ from: Long; missed: Long }>();
+  return new MissedMessagesError(BigInt(gap.from), BigInt(gap.missed));
+}

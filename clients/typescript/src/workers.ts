@@ -1,0 +1,219 @@
+import { type Codec, decode } from "./codec.js";
+import { ClosedError, InvalidError, type KringleError } from "./errors.js";
+import { type Event, type Opened, openStream, reopenStream } from "./events.js";
+import { read } from "./request.js";
+import { failure, type Result, Session } from "./session.js";
+import { deferred, Semaphore, within } from "./timing.js";
+import { continuing } from "./tracing.js";
+import type { Transport } from "./transport.js";
+
+const GRACE = 20_000;
+
+/** Runs on the event loop. One that blocks the loop for 6 s counts as frozen, and loses its work. */
+export type Handler<D, R = unknown> = (delivery: D) => R | Promise<R>;
+
+/** What a handler receives. */
+export class Delivery<T> {
+  /** The bytes as they were sent. */
+  readonly data: Uint8Array;
+  /** The sender's headers, with its trace context. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly #codec: Codec<T>;
+  #value: [T] | undefined;
+  #controller: AbortController | undefined;
+
+  /** @internal */
+  constructor(codec: Codec<T>, data: Uint8Array, headers: Record<string, string>) {
+    this.#codec = codec;
+    this.data = data;
+    this.headers = headers;
+  }
+
+  /** The decoded value. Throws a CodecError if the data is not in the handle's format. */
+  get value(): T {
+    return (this.#value ??= [decode(this.#codec, this.data)])[0];
+  }
+
+  /** Aborts when nobody waits for the outcome any more. A long handler should then stop. */
+  get signal(): AbortSignal {
+    return (this.#controller ??= new AbortController()).signal;
+  }
+
+  /** @internal */
+  get isCancelled(): boolean {
+    return this.#controller?.signal.aborted ?? false;
+  }
+
+  /** @internal */
+  cancel(): void {
+    (this.#controller ??= new AbortController()).abort();
+  }
+}
+
+/** @internal One item of a stream. */
+export interface Job {
+  delivery: Delivery<any>;
+  run: () => Promise<Result>;
+  /** Returns nothing for an unexpected error. */
+  failed: (error: unknown) => Result | undefined;
+}
+
+/** @internal What differs between the kinds of work. */
+export interface Kind {
+  path: string;
+  concurrency: number;
+  job: (event: Event, session: Session) => Job;
+  /** Whether work that has begun may be handed back, because the ring may run it again. */
+  isReturnable?: boolean;
+  /** Whether the node takes all work back as soon as the stream is retired. */
+  isGroup?: boolean;
+}
+
+interface Running {
+  session: Session;
+  id: string;
+  job: Job;
+  hasBegun?: boolean;
+  done?: Promise<void>;
+}
+
+/** A registered handler. It reconnects by itself, until it or its client is closed. */
+export class Worker implements AsyncDisposable {
+  readonly #transport: Transport;
+  readonly #kind: Kind;
+  readonly #slots: Semaphore;
+  readonly #running = new Set<Running>();
+  readonly #reconnection = new AbortController();
+  readonly #ended = deferred<void>();
+  readonly #reader: Promise<void>;
+  #session: Session;
+  #closing: Promise<void> | undefined;
+  #failure: KringleError | undefined;
+
+  private constructor(transport: Transport, kind: Kind, opened: Opened) {
+    this.#transport = transport;
+    this.#kind = kind;
+    this.#slots = new Semaphore(kind.concurrency);
+    this.#session = this.#sessionOf(opened);
+    transport.workers.add(this);
+    this.#reader = this.#read();
+  }
+
+  /** @internal */
+  static async start(transport: Transport, kind: Kind): Promise<Worker> {
+    if (!(kind.concurrency >= 1)) throw new InvalidError(`the concurrency must be at least 1, was ${kind.concurrency}`);
+    return new Worker(transport, kind, await openStream(transport, read(kind.path)));
+  }
+
+  /** Resolves when the worker is closed. Rejects if the ring has ended it, as for a revoked token. */
+  async wait(): Promise<void> {
+    await this.#ended.promise;
+    if (this.#failure) throw this.#failure;
+  }
+
+  /**
+   * Takes no new work, and gives running handlers `grace` milliseconds (20 s) to finish. It then aborts their signals,
+   * and their tasks and messages go back without using up an attempt.
+   */
+  close(grace = GRACE): Promise<void> {
+    this.#reconnection.abort(new ClosedError("the worker is closed"));
+    return (this.#closing ??= this.#drain(performance.now() + grace));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  #sessionOf([stream, first]: Opened): Session {
+    return new Session(this.#transport, stream, first.json<{ answers: string }>().answers);
+  }
+
+  async #read(): Promise<void> {
+    const { signal } = this.#reconnection;
+    try {
+      for (;;) {
+        const session = this.#session;
+        for (let event; (event = await session.stream.next());) this.#dispatch(session, event);
+        if (!this.#kind.isGroup) this.#cancel((running) => running.session === session);
+        if (signal.aborted) return;
+        const opened = await reopenStream(this.#transport, session.stream, read(this.#kind.path, { signal }));
+        this.#session = this.#sessionOf(opened);
+      }
+    } catch (error) {
+      if (signal.aborted) return;
+      this.#failure = error as KringleError;
+      this.#transport.logger.warn(`a worker has ended: ${this.#failure.message}`);
+      this.#transport.outcome.resolve(this.#failure);
+      void this.close();
+    }
+  }
+
+  #dispatch(session: Session, event: Event): void {
+    const { id } = event;
+    if (event.type === "over") return this.#cancel((running) => running.session === session && running.id === id);
+    const running: Running = { session, id, job: this.#kind.job(event, session) };
+    this.#running.add(running);
+    running.done = this.#run(running);
+  }
+
+  #cancel(matches: (running: Running) => boolean): void {
+    for (const running of this.#running) if (matches(running)) running.job.delivery.cancel();
+  }
+
+  async #run(running: Running): Promise<void> {
+    const { session, id, job } = running;
+    // The node counts only the work of the current stream, and a group sends messages ahead.
+    if (!this.#slots.tryAcquire()) await this.#slots.acquire();
+    if (session.stream.isOpen && !(this.#closing && this.#kind.isGroup)) {
+      running.hasBegun = true;
+      session.report(id, job.delivery.isCancelled ? failure("the handler was cancelled") : await this.#outcome(job));
+    }
+    this.#running.delete(running);
+    this.#slots.release();
+  }
+
+  async #outcome(job: Job): Promise<Result> {
+    let error: unknown;
+    try {
+      return await continuing(job.delivery.headers, job.run);
+    } catch (thrown) {
+      error = thrown;
+    }
+    try {
+      const expected = job.failed(error);
+      if (expected) return expected;
+    } catch (invalid) {
+      error = invalid;
+    }
+    if (!job.delivery.isCancelled) this.#transport.logger.warn("a handler has failed", error);
+    return failure(error instanceof Error ? `${error.name}: ${error.message}` : error);
+  }
+
+  async #drain(deadline: number): Promise<void> {
+    const session = this.#session;
+    if (session.stream.isOpen && !this.#kind.isGroup) {
+      await session.retire();
+      await within(deadline - performance.now(), this.#reader);
+    }
+    // A handler that closes its own worker has not been recorded as running yet.
+    await Promise.resolve();
+    await within(deadline - performance.now(), Promise.all([...this.#running].map((running) => running.done)));
+    await this.#handBack(session);
+    session.stream.close();
+    this.#cancel(() => true);
+    this.#transport.workers.delete(this);
+    this.#ended.resolve();
+  }
+
+  /** A call that has begun is not handed back: its caller must learn that the outcome is unknown. */
+  async #handBack(session: Session): Promise<void> {
+    const { isGroup, isReturnable } = this.#kind;
+    for (const running of this.#running) {
+      if (running.session === session && !isGroup && (isReturnable || !running.hasBegun)) {
+        session.report(running.id, { returned: true });
+      }
+    }
+    await session.flush();
+    if (isGroup && session.stream.isOpen) await session.retire();
+  }
+}

@@ -1,0 +1,88 @@
+// What only Node.js has. It needs a ring in $KRINGLE_PROFILE; the common behaviour is in clients/scenarios.
+import { context, propagation, trace } from "@opentelemetry/api";
+import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks";
+import { W3CTraceContextPropagator } from "@opentelemetry/core";
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { randomBytes, randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
+import { test } from "node:test";
+import { promisify } from "node:util";
+import { type Client, connect, NotFoundError } from "../src/index.js";
+
+function withRing(title: string, body: (ring: Client, name: string) => Promise<void>): void {
+  test(title, { timeout: 60_000 }, async () => {
+    await using ring = connect();
+    await body(ring, randomUUID());
+  });
+}
+
+withRing("an abort rejects a call with its reason, and cancels the handler", async (ring, name) => {
+  const [caller, reason] = [new AbortController(), new Error("no longer needed")];
+  let cancelled: Promise<unknown> | undefined;
+  await ring.service(name).host((call) => {
+    caller.abort(reason);
+    return (cancelled = once(call.signal, "abort"));
+  });
+  await assert.rejects(ring.service(name).call("k", 1, { signal: caller.signal, timeout: 3000 }), reason);
+  await cancelled;
+});
+
+withRing("an aborted signal sends nothing, and ends an iteration", async (ring, name) => {
+  const reader = new AbortController();
+  const next = (await ring.topic(name).subscribe({ signal: reader.signal })).next();
+  reader.abort();
+  await assert.rejects(next, { name: "AbortError" });
+  await assert.rejects(ring.store.increment(name, 1, { signal: reader.signal }), { name: "AbortError" });
+  assert.equal(await ring.store.get(name), undefined);
+});
+
+withRing("more calls than may be in flight wait their turn", async (ring, name) => {
+  const sums = await Promise.all(Array.from({ length: 400 }, () => ring.store.increment(name, 1, { timeout: 50_000 })));
+  assert.equal(new Set(sums).size, 400);
+});
+
+withRing("blobs stream in both directions", async (ring) => {
+  const chunks = [randomBytes(400_000), randomBytes(300_000)];
+  const { id } = await ring.blobs.put(Readable.from(chunks));
+  assert.deepEqual(await buffer(ring.blobs.read(id)), Buffer.concat(chunks));
+});
+
+withRing("a source that fails stores no blob", async (ring, name) => {
+  const failure = new Error("the disk has failed");
+  async function* source() {
+    yield Buffer.from("the first half");
+    throw failure;
+  }
+  await assert.rejects(ring.blobs.put(source, { name }), failure);
+  await assert.rejects(ring.blobs.read(name).next(), NotFoundError);
+});
+
+withRing("handlers continue the trace of their caller", async (ring, name) => {
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+  propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+  const span = { traceId: "ab".repeat(16), spanId: "cd".repeat(8), traceFlags: 1 };
+  await ring.service(name).host(() => trace.getSpanContext(context.active())?.traceId);
+  const called = context.with(trace.setSpanContext(context.active(), span), () => ring.service(name).call("k", 1));
+  assert.equal(await called, span.traceId);
+});
+
+test("a script connects from its environment, and exits without closing", async () => {
+  const { KRINGLE_PROFILE: profile = "", ...others } = process.env;
+  const env = {
+    ...others,
+    KRINGLE_NODE: /node = ([^,]+)/.exec(readFileSync(profile, "utf8"))?.[1],
+    KRINGLE_TOKEN: readFileSync(join(dirname(profile), "client.token"), "utf8"),
+    KRINGLE_CA: join(dirname(profile), "ring.crt"),
+  };
+  const script = `const { connect } = await import("${new URL("../src/index.js", import.meta.url)}");
+    console.log(String(await connect().store.increment("${randomUUID()}")));`;
+  // Shorter than an idle connection lasts.
+  const options = { env, timeout: 25_000 };
+  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", script], options);
+  assert.equal(stdout, "1\n");
+});
