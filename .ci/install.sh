@@ -16,7 +16,7 @@ need() { command -v "$1" >/dev/null || install "${@:2}"; }
 need_java() {
   need javac openjdk-17-jdk-headless
   need mvn maven
-  need python3 python3 # Tests run the Python examples of the guides.
+  need python3 python3 # The tests of faults and upgrades are written in it.
 }
 
 # Puts a program on the PATH. If it is missing, installs the packages that follow its name from conda-forge.
@@ -26,6 +26,14 @@ need_conda() {
   micromamba create -q -y -p "$scratch/$1" -c conda-forge "${@:2}"
   PATH=$scratch/$1/bin:$PATH
 }
+
+# Creates an environment with packages from conda-forge, and prints the folder of its programs.
+conda_environment() {
+  [[ -d $scratch/$1 ]] || micromamba create -q -y -p "$scratch/$1" -c conda-forge "${@:2}" >&2
+  echo "$scratch/$1/bin"
+}
+
+need_micromamba() { command -v micromamba >/dev/null || skip 'needs micromamba'; }
 
 need_kubernetes() {
   local program

@@ -34,6 +34,8 @@ jobs:
           java-version: 17
           cache: maven
 
+      - uses: mamba-org/setup-micromamba@v2
+
       - run: .ci/run
 
       - name: Keep the test reports
@@ -74,6 +76,7 @@ jobs:
           - deploy-test
           - upgrade-test
           - fault-test
+          - clients-faults
           - power-fsync
           - power-os
           - full-size
@@ -99,7 +102,7 @@ jobs:
           cache: maven
 
       - name: Install micromamba
-        if: matrix.stage == 'workflow' || startsWith(matrix.stage, 'deploy-')
+        if: matrix.stage == 'workflow' || matrix.stage == 'clients-faults' || startsWith(matrix.stage, 'deploy-')
         uses: mamba-org/setup-micromamba@v2
 
       - name: Run the stage

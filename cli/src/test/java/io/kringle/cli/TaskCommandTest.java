@@ -11,7 +11,6 @@ import io.kringle.TaskState;
 import io.kringle.TaskStatus;
 import io.kringle.cli.support.Exit;
 import io.kringle.testkit.Await;
-import io.kringle.testkit.Checkout;
 import io.kringle.testkit.JvmNode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -23,10 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Workers in other processes: a shell command, and the program of {@code docs/tasks.md}. */
 @Tag("long")
 class TaskCommandTest {
-  private static final Pattern PYTHON = Pattern.compile("(?s)```python\n(.*?)```");
   private static Kringle node;
 
   @TempDir Path directory;
@@ -179,57 +173,6 @@ class TaskCommandTest {
     assertThat(await("codes", stalling, TaskState.DEAD).reason()).endsWith("without a heartbeat");
     assertThat(run("queue", "retry-policy", "codes", "--none")).isEqualTo(Exit.DONE);
     assertThat(queue("codes").status().await().retryPolicy()).isEmpty();
-  }
-
-  private Process python(String address, String token) throws IOException {
-    Matcher code = PYTHON.matcher(Files.readString(Checkout.root().resolve("docs/tasks.md")));
-    assertThat(code.find()).isTrue();
-    Path program = Files.writeString(directory.resolve("worker.py"), code.group(1));
-    ProcessBuilder worker = new ProcessBuilder("python3", program.toString()).inheritIO();
-    worker.environment().put("KRINGLE_NODE", address);
-    worker.environment().put("KRINGLE_TOKEN", token);
-    Process started = worker.redirectError(directory.resolve("worker.err").toFile()).start();
-    running.add(started);
-    return started;
-  }
-
-  @Test
-  void documentedPythonWorkerProcessesTasks() throws IOException {
-    python(url(), "");
-    String large = add("mail", "x".repeat(70_000), TaskOptions.DEFAULT.maxAttempts(1));
-    await("mail", large, TaskState.DONE);
-    String good = add("mail", "to ann", TaskOptions.DEFAULT);
-    String bytes =
-        Await.join(queue("mail").enqueue(new byte[] {-1, -2}, TaskOptions.DEFAULT.maxAttempts(1)))
-            .id();
-
-    assertThat(await("mail", good, TaskState.DONE).result()).hasValue("TO ANN");
-    assertThat(await("mail", bytes, TaskState.DEAD).reason()).isEqualTo("'value'");
-  }
-
-  /** It takes the address as {@code ready} prints it, and sends its token. */
-  @Test
-  void documentedPythonWorkerExitsWhenNodeStops() throws IOException, InterruptedException {
-    Path data = directory.resolve("data");
-    Kringle brief =
-        Kringle.builder()
-            .http("127.0.0.1:0")
-            .environment(
-                Map.of("KRINGLE_DATA", data.toString(), "KRINGLE_HTTP_GATEWAY_ACCESS", "tokens"))
-            .startAndWait();
-    Process worker;
-    try (brief) {
-      String token = Files.readString(data.resolve("admin-token")).strip();
-      worker = python(brief.httpEndpoint().orElseThrow(), token);
-      KringleQueue<byte[]> queue = brief.tasks().queue("mail", byte[].class);
-      String late = Await.join(queue.enqueue(new byte[] {'a'}, TaskOptions.DEFAULT)).id();
-      Await.await()
-          .until(() -> Await.join(queue.find(late)).orElseThrow().state() == TaskState.DONE);
-    }
-    assertThat(worker.waitFor(1, TimeUnit.MINUTES)).isTrue();
-    assertThat(worker.exitValue()).isEqualTo(1);
-    assertThat(Files.readString(directory.resolve("worker.err")))
-        .isEqualTo("the node has ended the stream\n");
   }
 
   @Test

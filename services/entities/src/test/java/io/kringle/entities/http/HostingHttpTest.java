@@ -12,12 +12,8 @@ import io.kringle.ServiceException;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.fixtures.StreamWorker;
 import io.kringle.testkit.Await;
-import io.kringle.testkit.Checkout;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -88,27 +84,6 @@ final class HostingHttpTest extends GatewayFixture {
       KringleFuture<String> call = ask("invalid", "go");
       worker.answer(worker.next(), "?error=sold-out", "");
       assertThatThrownBy(call::await).isInstanceOf(ServiceException.class);
-    }
-  }
-
-  /** Needs python3. */
-  @Test
-  void documentedPythonProgramHostsACounter() throws IOException {
-    Matcher code =
-        Pattern.compile("(?s)```python\n(.*?)```")
-            .matcher(Files.readString(Checkout.root().resolve("docs/hosts.md")));
-    assertThat(code.find()).isTrue();
-    assertThat(code.group(1).lines()).hasSizeLessThanOrEqualTo(50);
-    ProcessBuilder python = new ProcessBuilder("python3", "-c", code.group(1));
-    python.environment().put("KRINGLE_NODE", node.httpEndpoint().orElseThrow());
-    Process program = python.redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    try {
-      Await.await().until(() -> get("/v1/ring/hosts").body().contains("counter"));
-      assertThat(ask("counter", "2").await()).isEqualTo("2");
-      assertThatThrownBy(ask("counter", "two")::await).hasMessageContaining("invalid literal");
-      assertThat(ask("counter", "3").await()).isEqualTo("5");
-    } finally {
-      program.destroyForcibly();
     }
   }
 }

@@ -1,0 +1,132 @@
+"""The scenarios that kill, stop or freeze processes. Each function is one, and gets a context for each library."""
+
+import contextlib
+import queue
+import signal
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+from context import equal, raises, together
+from load import Load, check_one_holder, observe
+from remote import TIMEOUT, seconds
+from ring import await_true
+
+
+@contextlib.contextmanager
+def _loaded(contexts):
+    """Yields a function that waits until all libraries have made progress."""
+    with contextlib.ExitStack() as stack:
+        loads = [stack.enter_context(Load(t)) for t in contexts]
+
+        def await_progress():
+            for load in loads:
+                load.await_progress()
+
+        await_progress()
+        yield await_progress
+        await_progress()
+
+
+def killed_servers_lose_nothing(contexts):
+    servers = contexts[0].servers
+    with _loaded(contexts) as await_progress:
+        for node in servers.nodes:
+            node.kill()
+            await_progress()
+            servers.start()
+
+
+def a_rolling_restart_fails_no_call(contexts):
+    servers = contexts[0].servers
+    with _loaded(contexts) as await_progress:
+        for node in servers.nodes:
+            node.stop()
+            node.kill()
+            servers.start()
+            await_progress()
+
+
+def a_frozen_worker_loses_its_work_and_its_lease(contexts):
+    together(len(contexts), lambda index: _freeze_worker(contexts[index]))
+
+
+def _freeze_worker(t):
+    process, begun, thawed = t.other_process(), queue.Queue(), threading.Event()
+    frozen = t.connect_by_url(process)
+
+    def hang(delivery):
+        begun.put(delivery)
+        thawed.wait(TIMEOUT)
+
+    frozen.queue(t.name).work(hang)
+    frozen.topic(t.name).consume("g", hang)
+    old = frozen.lease(t.name, ttl=seconds(3))
+    old_fence = old.fence()
+    t.ring.queue(t.name).enqueue("task")
+    t.ring.topic(t.name).publish("message")
+    deliveries = {each.value: each for each in (begun.get(timeout=TIMEOUT), begun.get(timeout=TIMEOUT))}
+
+    with ThreadPoolExecutor() as threads:
+        holding = threads.submit(observe, old, lambda _: False)
+        time.sleep(0.5)
+        process.process.send_signal(signal.SIGSTOP)
+        began, taken = time.monotonic(), queue.Queue()
+        try:
+            workers = [
+                t.ring.queue(t.name).work(lambda task: taken.put(task.value)),
+                t.ring.topic(t.name).consume("g", lambda message: taken.put(message.value)),
+            ]
+            new = t.ring.lease(t.name, wait=seconds(60))
+            successor = observe(new, lambda since: time.monotonic() - since > 0.5)
+            t.ring.store().put(t.name, "new", fence=new.fence())
+            equal({taken.get(timeout=TIMEOUT), taken.get(timeout=TIMEOUT)}, {"task", "message"})
+            assert time.monotonic() - began < 15 * t.servers.slowdown, "the work has moved too late"
+        finally:
+            process.process.send_signal(signal.SIGCONT)
+        check_one_holder([holding.result(), successor])
+
+    with raises("FencedError"):
+        frozen.store().put(t.name, "old", fence=old_fence)
+    await_true(deliveries["task"].is_cancelled, "the cancellation")
+    thawed.set()
+    for worker in workers:
+        worker.close()
+    t.ring.queue(t.name).enqueue("later")
+    while begun.get(timeout=TIMEOUT).value != "later":
+        pass
+
+
+def a_revoked_token_ends_all_work_unless_its_file_has_a_new_one(contexts):
+    together(len(contexts), lambda index: _revoke_token(contexts[index]))
+
+
+def _revoke_token(t):
+    token, handled = t.create_token(), queue.Queue()
+    token_file, profile = t.servers.work / f"{t.name}.token", t.servers.work / f"{t.name}.profile"
+    token_file.write_text(token["token"])
+    profile.write_text(f"node = {t.url}\nca = {t.ca}\ntoken-file = {token_file.name}\n")
+    doomed, rotated = t.connect_by_url(token=token["token"]), t.connect(str(profile))
+    worker = doomed.queue(t.name + "-doomed").work(lambda _: None)
+    lease = doomed.lease(t.name, ttl=seconds(3))
+    subscriptions = [ring.topic(t.name).subscribe() for ring in (doomed, rotated)]
+    rotated.queue(t.name).work(lambda task: handled.put(task.value))
+
+    token_file.write_text(t.create_token()["token"])
+    t.servers.call("DELETE", f"/v1/tokens/{token['id']}")
+
+    with raises("AccessError"):
+        worker.wait()
+    with raises("AccessError"):
+        subscriptions[0].next()
+    assert lease.wait_lost()
+    await_true(lambda: all(_refuses(t, node, token["token"]) for node in t.servers.nodes), "all nodes to refuse")
+    with raises("AccessError"):
+        doomed.store().increment(t.name)
+    rotated.queue(t.name).enqueue("task")
+    rotated.topic(t.name).publish("message")
+    equal([handled.get(timeout=TIMEOUT), subscriptions[1].next().value], ["task", "message"])
+
+
+def _refuses(t, node, token):
+    return t.servers.send("GET", "/v1/whoami", node=node, token=token, expect=(200, 401)).status == 401
