@@ -311,11 +311,11 @@ final class AccessHttpTest {
   void throttlesAddressAfterBadTokensButAdmitsKnownGoodTokens() throws IOException {
     try (Kringle node = start(directory.resolve("guessed"))) {
       String own = Files.readString(directory.resolve("guessed/admin-token")).strip();
-      String wrong = own.substring(0, own.length() - 3) + "xyz";
+      String start = own.substring(0, own.length() - 4);
       for (int i = 0; i < 10; i++) {
-        assertUnauthorized(send(by(wrong, node, "/v1/ring")));
+        assertUnauthorized(send(by(start + i + "xyz", node, "/v1/ring")));
       }
-      HttpResponse<String> refused = send(by(wrong, node, "/v1/ring"));
+      HttpResponse<String> refused = send(by(start + "wxyz", node, "/v1/ring"));
 
       GatewayFixture.assertProblem(refused, 429);
       assertThat(Integer.parseInt(refused.headers().firstValue("Retry-After").orElseThrow()))

@@ -1,5 +1,6 @@
 package io.kringle.auth;
 
+import io.kringle.common.BoundedMap;
 import io.kringle.common.access.Grant;
 import io.kringle.spi.FrontendContext;
 import java.io.IOException;
@@ -8,14 +9,20 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Verifies the access tokens that callers present. Thread-safe. */
 public final class Authenticator {
+  /** The texts of the latest claims that were not accepted. */
+  private final Set<String> rejected =
+      Collections.synchronizedSet(BoundedMap.newSet(TokenCache.MAX_SIZE));
+
   private final Supplier<TokenSource> tokens;
   private final Optional<IssuedToken> local;
   private final Supplier<List<PublicKey>> ringKeys;
@@ -120,7 +127,7 @@ public final class Authenticator {
 
   /** A repeated claim is no new guess: all processes of an application may have one wrong token. */
   CompletionStage<Verdict> authenticate(Optional<Claim> claim, InetAddress from) {
-    boolean isRepeated = claim.filter(tokens.get()::isRepeated).isPresent();
+    boolean isRepeated = claim.map(Claim::text).filter(rejected::contains).isPresent();
     if (!isRepeated && claim.filter(this::wasValid).isEmpty()) {
       Optional<Duration> pause = failures.retryAfter(from);
       if (pause.isPresent()) {
@@ -138,7 +145,7 @@ public final class Authenticator {
               if (grant.isPresent()) {
                 return CompletableFuture.completedFuture(new Verdict.Accepted(grant.get()));
               }
-              if (!isRepeated) {
+              if (rejected.add(claim.get().text())) {
                 failures.count(from);
               }
               return tokens

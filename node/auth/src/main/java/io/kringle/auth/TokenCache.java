@@ -67,10 +67,6 @@ final class TokenCache {
     return latest.find(id).flatMap(Lookup::last);
   }
 
-  synchronized boolean contains(String id) {
-    return latest.containsKey(id);
-  }
-
   synchronized void invalidate(String id) {
     latest.remove(id);
   }

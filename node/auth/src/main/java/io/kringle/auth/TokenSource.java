@@ -15,11 +15,6 @@ interface TokenSource {
   /** Returns whether a claim was true at the last lookup. */
   boolean wasValid(Claim claim);
 
-  /** Returns whether the same claim has been looked up before, if the cache records that. */
-  default boolean isRepeated(Claim claim) {
-    return false;
-  }
-
   /** Returns whether an initial token has no record, not even that of a revocation. Never fails. */
   default CompletionStage<Boolean> isLost(Claim claim) {
     return CompletableFuture.completedFuture(false);

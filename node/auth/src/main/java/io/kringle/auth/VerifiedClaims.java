@@ -59,9 +59,4 @@ final class VerifiedClaims implements TokenSource {
   public boolean wasValid(Claim claim) {
     return cache.last(claim.text()).isPresent();
   }
-
-  @Override
-  public boolean isRepeated(Claim claim) {
-    return cache.contains(claim.text());
-  }
 }

@@ -115,6 +115,18 @@ class AuthenticatorTest {
   }
 
   @Test
+  void repeatingOneWrongTokenDoesNotLockOutANewOne() {
+    String wrong = InitialTokens.generate("gone", EnumSet.of(Role.READ), Instant.EPOCH).text();
+
+    for (int i = 0; i <= AuthFailureLimiter.MAX_FAILURES; i++) {
+      assertThat(present(authenticator, wrong)).isInstanceOf(Verdict.Rejected.class);
+    }
+
+    assertThat(present(authenticator, issue(Optional.empty()).text()))
+        .isInstanceOf(Verdict.Accepted.class);
+  }
+
+  @Test
   void theLocalTokenSurvivesARestartAndIsValidOnlyAtItsNode() throws IOException {
     LocalToken.in(data);
     String text = Files.readString(data.resolve("admin-token")).strip();
