@@ -102,7 +102,8 @@ final class AccessCheck {
     if (verdict instanceof Verdict.Accepted admitted) {
       return admitted.grant();
     } else if (verdict instanceof Verdict.Throttled throttled) {
-      throw new ProblemException(429, "too many invalid tokens from this address")
+      throw ProblemException.named(
+              429, "invalid-tokens", "too many invalid tokens from this address")
           .retryAfter(throttled.retryAfter());
     }
     String reason = ((Verdict.Rejected) verdict).reason();

@@ -91,7 +91,7 @@ final class HttpGateway implements RequestHandler {
     Route route = routes.find(head.method(), request.path());
     return access.admit(
         route,
-        request,
+        request.withKeyInPath(route),
         admitted -> spans.observe(route, admitted, traced -> dispatch(route, traced)));
   }
 

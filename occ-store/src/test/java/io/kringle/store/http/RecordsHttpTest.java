@@ -191,6 +191,8 @@ final class RecordsHttpTest extends GatewayFixture {
     assertThat(get("/v1/kv/" + encoded).body()).isEqualTo("value of " + key);
     assertThat(get("/v1/kv/" + encoded.replace("%2F", "/")).body()).isEqualTo("value of " + key);
     assertThat(json(get("/v1/locate/" + encoded)).path("key").asText()).isEqualTo(key);
+    assertThat(get("/v1/kv/?stale-ok&key=" + encoded).body()).isEqualTo("value of " + key);
+    assertProblem(get("/v1/kv/other?key=" + encoded), 400);
   }
 
   @Test

@@ -42,6 +42,13 @@ public final class Parameters {
     return parameters;
   }
 
+  Parameters without(String name) {
+    Parameters others = new Parameters();
+    others.values.putAll(values);
+    others.values.remove(name);
+    return others;
+  }
+
   public void requireOnly(List<String> known) {
     for (String name : values.keySet()) {
       if (!known.contains(name)) {

@@ -66,6 +66,12 @@ public final class PathTemplate {
     return scope;
   }
 
+  /** Whether a matching path ends with a slash where the variable for its rest begins. */
+  boolean hasEmptyRest(RequestPath path) {
+    int last = segments.size() - 1;
+    return isRest(segments.get(last)) && path.rest(last).isEmpty();
+  }
+
   int variableCount() {
     return variables.size();
   }

@@ -58,6 +58,21 @@ public record Request(
         context, http, body, thread, from, path, query, Grant.NOTHING, Observation.NOOP);
   }
 
+  /**
+   * Moves the parameter {@code key} into an empty {@code {key...}}, before anything reads the path.
+   * A proxy may change or reject a path with a key such as {@code a/../b}, but leaves a query
+   * alone.
+   */
+  public Request withKeyInPath(Route route) {
+    Optional<String> key = query.text("key");
+    if (key.isEmpty() || !route.path().hasEmptyRest(path)) {
+      return this;
+    }
+    RequestPath whole = RequestPath.parse(path + PercentEncoding.encode(key.get()));
+    return new Request(
+        context, http, body, thread, from, whole, query.without("key"), caller, span);
+  }
+
   public Request withCaller(Grant grant) {
     return new Request(context, http, body, thread, from, path, query, grant, span);
   }
