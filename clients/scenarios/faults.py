@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from context import equal, raises, together
 from load import Load, check_one_holder, observe
 from remote import TIMEOUT, seconds
-from ring import await_true
+from ring import Unavailable, await_true
 
 
 @contextlib.contextmanager
@@ -129,4 +129,7 @@ def _revoke_token(t):
 
 
 def _refuses(t, node, token):
-    return t.servers.send("GET", "/v1/whoami", node=node, token=token, expect=(200, 401)).status == 401
+    try:
+        return t.servers.send("GET", "/v1/whoami", node=node, token=token, expect=(200, 401)).status == 401
+    except Unavailable as problem:
+        return "invalid-tokens" in str(problem)

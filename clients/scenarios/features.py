@@ -284,7 +284,7 @@ def services_return_replies_and_typed_errors(t):
         return "x" * 1_000_000 if call.value == "large" else [call.key, next(runs)]
 
     shop.host(sell, deduplicate=seconds(3600))
-    equal([shop.call("a/b", "tea", idempotency_key="é 1") for _ in range(2)], [["a/b", 1]] * 2)
+    equal([shop.call("a/../b", "tea", idempotency_key="é 1") for _ in range(2)], [["a/../b", 1]] * 2)
     with raises("ServiceError") as error:
         shop.call("k", "gone")
     equal([error["code"], error["body"]], ["sold-out", {"left": 0}])
@@ -325,10 +325,10 @@ def entities_commit_state_and_effects_together(t):
 
 def cache_entries_are_stored_and_invalidated(t):
     prices = t.ring.cache(t.name)
-    prices.put("fruit/apple", {"cents": 7}, ttl=seconds(3600))
-    equal(prices.get("fruit/apple"), {"cents": 7})
-    prices.invalidate("fruit/apple")
-    equal(prices.get("fruit/apple"), None)
+    prices.put("fruit//apple", {"cents": 7}, ttl=seconds(3600))
+    equal(prices.get("fruit//apple"), {"cents": 7})
+    prices.invalidate("fruit//apple")
+    equal(prices.get("fruit//apple"), None)
 
 
 def blob_transfers_survive_cuts_and_a_moving_name(t):

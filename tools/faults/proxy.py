@@ -5,8 +5,9 @@ import subprocess
 from ring import Node, reserve_port
 from servers import need
 
-# Only the paths and the ports differ from the defaults.
+# Only the user, the paths and the ports differ from the defaults.
 CONFIGURATION = '''
+user root; # Only if it starts as root: its workers must reach the folder for large bodies.
 daemon off;
 pid nginx.pid;
 events {}

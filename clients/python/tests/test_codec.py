@@ -102,7 +102,7 @@ def test_a_removed_key_of_a_dict_stays_removed() -> None:
 
 
 def test_events_do_not_depend_on_where_chunks_end() -> None:
-    stream = ": hi\n\nid: 1\nevent: message\ndata:  é\ndata: \n\nevent: current\ndata: {}\n\n".encode()
+    stream = ": hi\n\nevent: novel\n\nid: 1\nevent: message\ndata:  é\ndata: \n\nevent: current\ndata: {}\n\n".encode()
     for size in range(1, len(stream) + 1):
         parser = EventParser()
         events = [event for at in range(0, len(stream), size) for event in parser.feed(stream[at : at + size])]

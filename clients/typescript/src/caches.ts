@@ -1,6 +1,6 @@
 import { type Codec, decode, encode } from "./codec.js";
 import type { Options } from "./options.js";
-import { duration, query, read, segment, write } from "./request.js";
+import { duration, keyed, read, segment, write } from "./request.js";
 import type { Transport } from "./transport.js";
 
 /**
@@ -20,13 +20,13 @@ export class Cache<T> {
   /** @internal */
   constructor(transport: Transport, name: string, codec: Codec<T>) {
     this.#transport = transport;
-    this.#path = `/v1/caches/${segment(name)}/`;
+    this.#path = "/v1/caches/" + segment(name);
     this.#codec = codec;
   }
 
   /** Returns the value, or undefined on a miss. */
   async get(key: string, options?: Options): Promise<T | undefined> {
-    const response = await this.#transport.find(read(this.#path + segment(key), options));
+    const response = await this.#transport.find(read(keyed(this.#path, key), options));
     return response && decode(this.#codec, response.body);
   }
 
@@ -35,14 +35,14 @@ export class Cache<T> {
    * OutcomeUnknownError, because a second copy could undo an invalidation.
    */
   async put(key: string, value: T, options: Options & { ttl?: number } = {}): Promise<void> {
-    const path = this.#path + segment(key) + query({ ttl: duration(options.ttl) });
+    const path = keyed(this.#path, key, { ttl: duration(options.ttl) });
     await this.#transport.send(write("PUT", path, encode(this.#codec, value), options));
   }
 
   /** Removes a key, also from the near caches of Java applications. */
   async invalidate(key: string, options: Options = {}): Promise<void> {
     await this.#transport.send({
-      ...write("DELETE", this.#path + segment(key), undefined, options),
+      ...write("DELETE", keyed(this.#path, key), undefined, options),
       isRepeatable: true,
     });
   }

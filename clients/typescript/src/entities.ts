@@ -1,7 +1,7 @@
 import { asContent, type Codec, type Content, contentOf, decode, encode, json } from "./codec.js";
 import type { Event } from "./events.js";
 import type { SendOptions, WorkOptions } from "./options.js";
-import { checkName, message, millis, once, query, segment } from "./request.js";
+import { checkName, keyed, message, millis, once, query, segment } from "./request.js";
 import { encodeReply, expectedError } from "./services.js";
 import type { Result } from "./session.js";
 import type { Transport } from "./transport.js";
@@ -133,7 +133,7 @@ export class Entities<S, C, R> {
   }
 
   async #send(key: string, command: C, tell: boolean, options: SendOptions): Promise<Buffer> {
-    const path = `/v1/entities/${this.#name}/${segment(key)}${query({ tell })}`;
+    const path = keyed("/v1/entities/" + this.#name, key, { tell });
     const request = once(message(path, encode(this.#codecs.command, command), options), options.idempotencyKey);
     return (await this.#transport.send({ ...request, hold: HOST_WAIT, passesDeadline: true })).body;
   }

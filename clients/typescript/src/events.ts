@@ -1,15 +1,21 @@
+import { reasonOf } from "./codec.js";
 import { AccessError, ConfigurationError, type KringleError, UnavailableError } from "./errors.js";
 import { parse } from "./json.js";
 import { errorOfEnding } from "./problems.js";
 import type { Request, Response } from "./request.js";
 import { after, backoff, onAbort, sleep } from "./timing.js";
-import type { Transport } from "./transport.js";
+import { isPassing, type Transport } from "./transport.js";
 
 /** A node sends a comment after 15 s of silence. */
 const MAX_SILENCE = 35_000;
 /** A message of 16 MiB that has only line breaks grows sevenfold. */
 const MAX_EVENT_BYTES = 120 << 20;
 const LINE_FEED = 10;
+/** A later version of the ring may send others. */
+const TYPES = new Set([
+  ...["serving", "subscribed", "ended", "over", "task", "request", "command", "offer"],
+  ...["message", "binary", "missed", "put", "deleted", "current", "reset"],
+]);
 
 /** A server-sent event (WHATWG HTML, section 9.2). `fields` has all others than `data`. */
 export class Event {
@@ -52,7 +58,7 @@ export class EventParser {
     return text
       .split("\n\n")
       .map(parseEvent)
-      .filter((event) => event.type);
+      .filter((event) => TYPES.has(event.type));
   }
 }
 
@@ -160,8 +166,8 @@ export async function reopenStream(transport: Transport, ended: EventStream, req
     try {
       return await openStream(transport, request);
     } catch (error) {
-      if (!(error instanceof UnavailableError || error instanceof ConfigurationError)) throw error;
-      if (!failures) transport.logger.warn(`reconnecting a stream: ${error.message}`);
+      if (!(isPassing(error) || error instanceof ConfigurationError)) throw error;
+      if (!failures) transport.logger.warn(`reconnecting a stream: ${reasonOf(error)}`);
     }
   }
 }

@@ -154,7 +154,7 @@ export class Lease implements AsyncDisposable {
       } catch (error) {
         if (error instanceof LeaseLostError) return this.#lose(error.message);
         reason = `it could not be renewed in time: ${reasonOf(error)}`;
-        this.#renewAt = Math.min(performance.now() + backoff(2), this.#validUntil);
+        this.#renewAt = Math.min(performance.now() + backoff(0, this.#ttl / 10), this.#validUntil);
       }
     }
     this.#lose(reason);

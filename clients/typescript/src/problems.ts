@@ -5,6 +5,7 @@ type ErrorClass = typeof errors.KringleError;
 
 const BY_KIND = new Map<string, ErrorClass>([
   ["fenced", errors.FencedError],
+  ["invalid-tokens", errors.AccessError],
   ["not-held", errors.LeaseLostError],
   ["overloaded", errors.OverloadedError],
   ["permission-denied", errors.AccessError],

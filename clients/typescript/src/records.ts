@@ -5,13 +5,14 @@ import type { Options, WriteOptions } from "./options.js";
 import {
   checkName,
   duration,
+  keyed,
   type Long,
   once,
+  type Query,
   query,
   read,
   type Request,
   type Response,
-  segment,
   write,
 } from "./request.js";
 import type { Transport } from "./transport.js";
@@ -77,7 +78,7 @@ export class Records<T> {
 
   /** Writes a value, and returns its version. It replaces any expiry. */
   async put(key: string, value: T, options: PutOptions = {}): Promise<bigint> {
-    const path = this.#path("kv", key) + query({ ttl: duration(options.ttl) });
+    const path = this.#path("kv", key, { ttl: duration(options.ttl) });
     const request = guarded("PUT", path, this.encode(value), options);
     request.headers["content-type"] = this.contentTypeOf(value);
     if (options.ifAbsent) request.headers["if-none-match"] = "*";
@@ -112,14 +113,14 @@ export class Records<T> {
 
   /** Adds to a 64-bit counter, and returns the sum. `ttl` applies only if this creates the counter. */
   async increment(key: string, by: number | bigint = 1, options: ExpiringOptions = {}): Promise<bigint> {
-    const path = this.#path("counters", key) + query({ by, ttl: duration(options.ttl) });
+    const path = this.#path("counters", key, { by, ttl: duration(options.ttl) });
     const response = await this.#transport.send(guarded("POST", path, undefined, options));
     return BigInt(response.json<{ value: Long }>().value);
   }
 
   /** Sets the time to live in milliseconds, or removes it if `ttl` is null. Returns whether the key has a value. */
   async expire(key: string, ttl: number | null, options: WriteOptions = {}): Promise<boolean> {
-    const path = this.#path("expiry", key) + query({ ttl: duration(ttl ?? undefined) });
+    const path = this.#path("expiry", key, { ttl: duration(ttl ?? undefined) });
     return !!(await this.#transport.find(guarded(ttl === null ? "DELETE" : "PUT", path, undefined, options)));
   }
 
@@ -179,8 +180,8 @@ export class Records<T> {
     return (value instanceof Uint8Array ? bytes : this.codec).contentType;
   }
 
-  #path(route: string, key: string): string {
-    return `/v1/${route}/${segment(this.nameOf(key))}`;
+  #path(route: string, key: string, parameters?: Query): string {
+    return keyed("/v1/" + route, this.nameOf(key), parameters);
   }
 
   async #replace(
@@ -194,7 +195,7 @@ export class Records<T> {
     } else if (!old) {
       await this.put(key, value, { ...options, ifAbsent: true });
     } else {
-      const path = this.#path("kv", key) + query({ ttl: duration(options.ttl), "keep-ttl": options.ttl === undefined });
+      const path = this.#path("kv", key, { ttl: duration(options.ttl), "keep-ttl": options.ttl === undefined });
       const request = guarded("PUT", path, this.encode(value), { ...options, ifVersion: old.version() });
       request.headers["content-type"] = old.header("content-type") ?? this.contentTypeOf(value);
       await this.#transport.send(request);

@@ -137,8 +137,17 @@ export function segment(name: string): string {
   return name === "." || name === ".." ? name.replaceAll(".", "%2E") : escape(name);
 }
 
+export type Query = Record<string, string | Long | boolean | undefined>;
+
+/** Returns the path and query for a key. One that a proxy might normalize or reject goes into the query. */
+export function keyed(route: string, key: string, parameters: Query = {}): string {
+  const escaped = segment(key);
+  const isOdd = /(^|\/)\.{0,2}(\/|$)|[\0-\x1f\\;]/.test(key);
+  return isOdd ? `${route}/${query({ key, ...parameters })}` : `${route}/${escaped}${query(parameters)}`;
+}
+
 /** Returns a query string, without the parameters that are undefined or false. */
-export function query(parameters: Record<string, string | Long | boolean | undefined>): string {
+export function query(parameters: Query): string {
   let text = "";
   for (const name in parameters) {
     const value = parameters[name];

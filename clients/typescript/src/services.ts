@@ -2,7 +2,7 @@ import { type Codec, type Content, contentOf, decode, encode, json } from "./cod
 import { ServiceError } from "./errors.js";
 import type { Event } from "./events.js";
 import type { SendOptions, WorkOptions } from "./options.js";
-import { duration, message, once, query, segment } from "./request.js";
+import { duration, keyed, message, once, query, segment } from "./request.js";
 import type { Result } from "./session.js";
 import type { Transport } from "./transport.js";
 import { Delivery, type Handler, type Job, Worker } from "./workers.js";
@@ -66,7 +66,7 @@ export class Service<T, R> {
   async call(key: string, request: T, options: CallOptions = {}): Promise<R> {
     const { idempotent, idempotencyKey } = options;
     const call = {
-      ...message(`${this.#path}/${segment(key)}`, encode(this.#request, request), options),
+      ...message(keyed(this.#path, key), encode(this.#request, request), options),
       isRepeatable: idempotent,
       hold: this.#transport.timeoutOf(options),
       passesDeadline: true,

@@ -83,7 +83,8 @@ export class Session {
       this.#heardAt = performance.now();
       return response;
     } catch (error) {
-      if (error instanceof KringleError && (error.kind === "unknown-stream" || error.status === 401)) this.#expire();
+      if (error instanceof KringleError && (error.kind === "unknown-stream" || [401, 429].includes(error.status)))
+        this.#expire();
       throw error;
     }
   }

@@ -130,7 +130,7 @@ export class Transport {
         const tried = (misconfigured ??= new Set()).add(node);
         if (this.#nodes.all.every((each) => tried.has(each))) throw verdict(error, doubt);
         refusal ??= error;
-      } else if (error instanceof UnavailableError && error.status !== 507) {
+      } else if (isPassing(error) && error.status !== 507) {
         if (error.status) refusal = error;
       } else {
         throw isFirstResult(error) ? error : verdict(error, doubt);
@@ -138,6 +138,8 @@ export class Transport {
       const pause = (outcome.retryAfter ?? 0) * (1 + Math.random() / 2) || backoff(failures);
       if (performance.now() + pause + MIN_ATTEMPT > deadline) throw verdict(refusal ?? error, doubt);
       await sleep(pause, request.signal, request.isBackground);
+      // The process was paused, and the ring may have forgotten the idempotency key.
+      if (performance.now() > deadline) throw verdict(refusal ?? error, doubt);
     }
   }
 
@@ -167,6 +169,11 @@ export class Transport {
       await sleep(pause, undefined, true);
     }
   }
+}
+
+/** Whether a refusal may end by itself. A node throttles even a valid token after invalid ones from its address. */
+export function isPassing(error: unknown): boolean {
+  return error instanceof UnavailableError || (error instanceof AccessError && error.kind === "invalid-tokens");
 }
 
 /** The node's own verdict must arrive before the deadline. */

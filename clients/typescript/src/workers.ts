@@ -1,5 +1,5 @@
 import { type Codec, decode } from "./codec.js";
-import { ClosedError, InvalidError, type KringleError } from "./errors.js";
+import { ClosedError, InvalidError, KringleError } from "./errors.js";
 import { type Event, type Opened, openStream, reopenStream } from "./events.js";
 import { read } from "./request.js";
 import { failure, type Result, Session } from "./session.js";
@@ -141,7 +141,9 @@ export class Worker implements AsyncDisposable {
       }
     } catch (error) {
       if (signal.aborted) return;
-      this.#failure = error as KringleError;
+      // Whatever has stopped the reader, the heartbeats must not go on without it.
+      this.#session.stream.close();
+      this.#failure = error instanceof KringleError ? error : new KringleError(`cannot read an event: ${error}`);
       this.#transport.logger.warn(`a worker has ended: ${this.#failure.message}`);
       this.#transport.outcome.resolve(this.#failure);
       void this.close();

@@ -30,7 +30,9 @@ test("malformed JSON with long numbers is refused", () => {
 });
 
 test("events do not depend on where chunks end", () => {
-  const stream = Buffer.from(": hi\n\nid: 1\nevent: message\ndata:  é\ndata: \n\nevent: current\ndata: {}\n\n");
+  const stream = Buffer.from(
+    ": hi\n\nevent: novel\n\nid: 1\nevent: message\ndata:  é\ndata: \n\nevent: current\ndata: {}\n\n",
+  );
   for (let size = 1; size <= stream.length; size++) {
     const parser = new EventParser();
     const events: string[] = [];

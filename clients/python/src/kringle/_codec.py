@@ -33,7 +33,7 @@ class Codec(Generic[T]):
     """The format of one type: bytes unchanged, `Text` as UTF-8, and all else as JSON."""
 
     def __init__(self, of: Any = Any) -> None:
-        self._type = of
+        self._type = type(None) if of is None else of
 
     def encode(self, value: T) -> bytes:
         """Returns the bytes of a value."""

@@ -13,7 +13,7 @@ from typing import Any
 import aiohttp
 
 from ._request import Request, Response
-from ._transport import Transport, backoff
+from ._transport import Transport, backoff, is_passing
 from .errors import AccessError, ConfigurationError, KringleError, UnavailableError, _of_ending
 
 log = logging.getLogger("kringle")
@@ -22,6 +22,11 @@ log = logging.getLogger("kringle")
 _MAX_SILENCE = 35.0
 # A message of 16 MiB that has only line breaks grows sevenfold.
 _MAX_EVENT_BYTES = 120 << 20
+# A later version of the ring may send others.
+_TYPES = frozenset(
+    {"serving", "subscribed", "ended", "over", "task", "request", "command", "offer"}
+    | {"message", "binary", "missed", "put", "deleted", "current", "reset"}
+)
 
 
 @dataclass(slots=True)
@@ -58,7 +63,7 @@ class EventParser:
             return []
         blocks = bytes(self._buffer[:end]).split(b"\n\n")
         del self._buffer[: end + 2]
-        return [event for event in map(_parse, blocks) if event.type]
+        return [event for event in map(_parse, blocks) if event.type in _TYPES]
 
 
 def _parse(block: bytes) -> Event:
@@ -148,6 +153,8 @@ async def reopen_stream(
         await asyncio.sleep(backoff(failures, first=0.1, longest=2))
         try:
             return await open_stream(transport, request())
-        except (UnavailableError, ConfigurationError) as failure:
+        except KringleError as failure:
+            if not (is_passing(failure) or isinstance(failure, ConfigurationError)):
+                raise
             log.log(logging.DEBUG if failures else logging.WARNING, "reconnecting a stream: %s", failure)
             failures += 1

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import math
 import os
+import re
 from collections.abc import AsyncIterator, Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
@@ -13,6 +14,8 @@ from urllib.parse import quote
 import aiohttp
 
 from .errors import ConfigurationError, InvalidError
+
+_ODD_KEY = re.compile(r"(^|/)\.{0,2}(/|$)|[\x00-\x1f\\;]")
 
 
 @dataclass(slots=True)
@@ -107,6 +110,14 @@ def segment(name: str) -> str:
     if name == "":
         raise InvalidError("a name or key must not be empty")
     return name.replace(".", "%2E") if name in (".", "..") else escape(name)
+
+
+def keyed(route: str, key: str, **parameters: str | int | None) -> str:
+    """Returns the path and query for a key. One that a proxy might normalize or reject goes into the query."""
+    escaped = segment(key)
+    return (
+        f"{route}/{query(key=key, **parameters)}" if _ODD_KEY.search(key) else f"{route}/{escaped}{query(**parameters)}"
+    )
 
 
 def query(**parameters: str | int | None) -> str:

@@ -80,7 +80,7 @@ class Session:
         try:
             response = await self._transport.send(request)
         except KringleError as failure:
-            if failure.kind == "unknown-stream" or failure.status == 401:
+            if failure.kind == "unknown-stream" or failure.status in (401, 429):
                 self._expire()
             raise
         self._heard_at = time.monotonic()

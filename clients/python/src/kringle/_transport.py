@@ -46,6 +46,11 @@ def backoff(failures: int, *, first: float = 0.02, longest: float = 1) -> float:
     return min(longest, first * 2.0 ** min(failures, 20)) * random.uniform(0.5, 1)
 
 
+def is_passing(error: Exception) -> bool:
+    """Whether a refusal may end by itself. A node throttles even a valid token after invalid ones from its address."""
+    return isinstance(error, UnavailableError) or (isinstance(error, AccessError) and error.kind == "invalid-tokens")
+
+
 def abandon(inherited: object) -> None:
     """Keeps the finalizers of a forked process from shutting down the sockets that it shares with its parent."""
     ctypes.pythonapi.Py_IncRef(ctypes.py_object(inherited))
@@ -101,6 +106,8 @@ class Transport:
         """Returns the runtime, if this process has used the client."""
         if self._runtime and self._runtime.pid != os.getpid():
             abandon(self._runtime)
+            self._runtime = None
+        elif self._runtime and self._runtime.loop.is_closed():
             self._runtime = None
         return self._runtime
 
@@ -188,7 +195,7 @@ class Transport:
                     if misconfigured.issuperset(runtime.nodes.all):
                         raise _verdict(error, doubt) from None
                     refusal = refusal or error
-                elif isinstance(error, UnavailableError) and error.status != 507:
+                elif is_passing(error) and error.status != 507:
                     refusal = error if error.status else refusal
                 elif _is_first_result(error):
                     raise error from None
@@ -200,6 +207,9 @@ class Transport:
             await asyncio.sleep(pause)
             if not self._runtime:
                 raise _verdict(ClosedError("the client is closed"), doubt)
+            if time.monotonic() > deadline:
+                # The process was paused, and the ring may have forgotten the idempotency key.
+                raise _verdict(refusal or error, doubt)
 
     def _mark_down(self, runtime: Runtime, node: str) -> None:
         if len(runtime.nodes.all) > 1 and node not in runtime.nodes.down and not self.is_closed:

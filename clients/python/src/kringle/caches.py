@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Generic, TypeVar
 
 from ._codec import Codec
-from ._request import Request, duration, query, read, segment
+from ._request import Request, duration, keyed, read, segment
 from ._transport import Transport
 from .errors import NotFoundError
 
@@ -25,13 +25,13 @@ class Cache(Generic[T]):
 
     def __init__(self, transport: Transport, name: str, codec: Codec[T]) -> None:
         self._transport = transport
-        self._path = f"/v1/caches/{segment(name)}/"
+        self._path = f"/v1/caches/{segment(name)}"
         self._codec = codec
 
     async def get(self, key: str, *, timeout: float | None = None) -> T | None:
         """Returns the value, or None on a miss."""
         try:
-            return self._codec.decode((await self._transport.send(read(self._path + segment(key), timeout))).body)
+            return self._codec.decode((await self._transport.send(read(keyed(self._path, key), timeout))).body)
         except NotFoundError:
             return None
 
@@ -40,9 +40,9 @@ class Cache(Generic[T]):
 
         After a lost connection it raises OutcomeUnknownError, because a second copy could undo an invalidation.
         """
-        path = self._path + segment(key) + query(ttl=duration(ttl))
+        path = keyed(self._path, key, ttl=duration(ttl))
         await self._transport.send(Request("PUT", path, self._codec.encode(value), timeout=timeout))
 
     async def invalidate(self, key: str, *, timeout: float | None = None) -> None:
         """Removes a key, also from the near caches of Java applications."""
-        await self._transport.send(Request("DELETE", self._path + segment(key), is_repeatable=True, timeout=timeout))
+        await self._transport.send(Request("DELETE", keyed(self._path, key), is_repeatable=True, timeout=timeout))

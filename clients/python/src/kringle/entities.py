@@ -7,7 +7,7 @@ from typing import Any, Generic, TypeVar
 
 from ._codec import ANY, Codec, as_content, content_of
 from ._events import Event
-from ._request import Request, message_headers, millis, query, segment
+from ._request import Request, keyed, message_headers, millis, query, segment
 from ._session import Result, Session
 from ._transport import Transport
 from .records import json_body
@@ -139,7 +139,7 @@ class Entities(Generic[S, C, R]):
         headers: Mapping[str, str] | None,
         timeout: float | None,
     ) -> bytes:
-        path = f"/v1/entities/{self._name}/{segment(key)}{query(tell=tell)}"
+        path = keyed("/v1/entities/" + self._name, key, tell=tell)
         request = Request("POST", path, self._command.encode(command), message_headers(headers), timeout=timeout)
         request.passes_deadline = True
         # The ring waits this long for a host.

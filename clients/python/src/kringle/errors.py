@@ -120,6 +120,7 @@ class DeclineError(Exception):
 
 _BY_KIND: dict[str, type[KringleError]] = {
     "fenced": FencedError,
+    "invalid-tokens": AccessError,
     "not-held": LeaseLostError,
     "overloaded": OverloadedError,
     "permission-denied": AccessError,

@@ -155,7 +155,7 @@ class Lease:
                 break
             except KringleError as failure:
                 reason = f"it could not be renewed in time: {failure}"
-                await asyncio.sleep(min(backoff(2), self._valid_until - time.monotonic()))
+                await asyncio.sleep(min(backoff(0, first=self._ttl / 10), self._valid_until - time.monotonic()))
         self._lose(reason)
 
     def _lose(self, reason: str) -> None:

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Any, Generic, TypeVar
 
 from ._codec import Codec, content_of
-from ._request import Request, Response, duration, query, read, segment
+from ._request import Request, Response, duration, keyed, query, read
 from ._transport import Transport, backoff
 from .errors import CodecError, ConflictError, InvalidError, NotFoundError
 from .watches import Watch
@@ -48,8 +48,8 @@ class Records(Generic[T]):
         self._prefix = prefix
         self._codec = codec
 
-    def _path(self, route: str, key: str) -> str:
-        return f"/v1/{route}/{segment(self._prefix + key)}"
+    def _path(self, route: str, key: str, **parameters: str | int | None) -> str:
+        return keyed("/v1/" + route, self._prefix + key, **parameters)
 
     def _encode(self, value: T, replacing: bytes | None = None) -> tuple[bytes, str]:
         if value is None:
@@ -90,7 +90,7 @@ class Records(Generic[T]):
         headers = _conditions(if_version, fence) | {"Content-Type": media_type}
         if if_absent:
             headers["If-None-Match"] = "*"
-        path = self._path("kv", key) + query(ttl=duration(ttl))
+        path = self._path("kv", key, ttl=duration(ttl))
         return (await self._transport.send(Request("PUT", path, body, headers, timeout=timeout).once())).version()
 
     async def delete(
@@ -134,7 +134,7 @@ class Records(Generic[T]):
             elif not old:
                 await self.put(key, new, ttl=ttl, if_absent=True, fence=fence, timeout=timeout)
             else:
-                path = self._path("kv", key) + query(ttl=duration(ttl), keep_ttl=ttl is None)
+                path = self._path("kv", key, ttl=duration(ttl), keep_ttl=ttl is None)
                 headers = _conditions(old.version(), fence) | {"Content-Type": old.http.headers["Content-Type"]}
                 body = self._encode(new, old.body)[0]
                 await self._transport.send(Request("PUT", path, body, headers, timeout=timeout).once())
@@ -145,7 +145,7 @@ class Records(Generic[T]):
         self, key: str, by: int = 1, *, ttl: float | None = None, fence: int | None = None, timeout: float | None = None
     ) -> int:
         """Adds to a 64-bit counter, and returns the sum. ``ttl`` applies only if this creates the counter."""
-        path = self._path("counters", key) + query(by=str(by), ttl=duration(ttl))
+        path = self._path("counters", key, by=str(by), ttl=duration(ttl))
         request = Request("POST", path, None, _conditions(None, fence), timeout=timeout)
         return int((await self._transport.send(request.once())).json()["value"])
 
@@ -153,7 +153,7 @@ class Records(Generic[T]):
         self, key: str, ttl: float | None, *, fence: int | None = None, timeout: float | None = None
     ) -> bool:
         """Sets the time to live, or removes it if ``ttl`` is None. Returns whether the key has a value."""
-        path = self._path("expiry", key) + query(ttl=duration(ttl))
+        path = self._path("expiry", key, ttl=duration(ttl))
         request = Request("DELETE" if ttl is None else "PUT", path, None, _conditions(None, fence), timeout=timeout)
         return await self._send(request.once()) is not None
 

@@ -7,7 +7,7 @@ from typing import Any, Generic, TypeVar
 
 from ._codec import ANY, Codec, content_of
 from ._events import Event
-from ._request import Request, duration, message_headers, query, segment
+from ._request import Request, duration, keyed, message_headers, query, segment
 from ._session import Result, Session
 from ._transport import Transport
 from .errors import ServiceError
@@ -62,7 +62,7 @@ class Service(Generic[T, R]):
         has an ``idempotency_key``, which needs a host with ``deduplicate``.
         """
         body = self._request.encode(request)
-        call = Request("POST", f"{self._path}/{segment(key)}", body, message_headers(headers), is_repeatable=idempotent)
+        call = Request("POST", keyed(self._path, key), body, message_headers(headers), is_repeatable=idempotent)
         call.timeout = call.hold = self._transport.timeout if timeout is None else timeout
         call.passes_deadline = True
         response = await self._transport.send(call if idempotency_key is None else call.once(idempotency_key))

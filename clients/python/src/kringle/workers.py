@@ -140,8 +140,11 @@ class Worker:
                     return
                 reopened = await reopen_stream(self._transport, session.stream, lambda: read(self._path))
                 self._session = self._session_of(*reopened)
-        except KringleError as failure:
+        except Exception as cause:
+            # Whatever has stopped the reader, the heartbeats must not go on without it.
+            failure = cause if isinstance(cause, KringleError) else KringleError(f"cannot read an event: {cause!r}")
             log.error("a worker has ended: %s", failure)
+            self._session.stream.close()
             self._failure = failure
             self._runtime.end(failure)
             self._begin_closing(GRACE)
