@@ -46,6 +46,8 @@ final class InvariantDocsTest {
           "MaxBytes",
           "MaxAckPending",
           "MaxDeliver",
+          "AbortSignal",
+          "None",
           "ActorRef",
           "ActorSystem",
           "AskPattern",
@@ -166,7 +168,9 @@ final class InvariantDocsTest {
   @BeforeAll
   static void readSources() throws IOException {
     for (Path file :
-        Checkout.files().stream().filter(each -> each.toString().endsWith(".java")).toList()) {
+        Checkout.files().stream()
+            .filter(each -> each.toString().matches(".*\\.(java|py|ts)"))
+            .toList()) {
       String source = Files.readString(file);
       TYPE.matcher(source)
           .results()
