@@ -21,6 +21,7 @@ STREAMS = {
 }
 SERVICE = '/v1/services/{service}'
 ENTITY = '/v1/entity-types/{type}/commands'
+ANYCAST = '/v1/topics/{topic}/anycast'
 PUSH = '/v1/blobs/{blob}/push'
 WEBRTC = '/v1/webrtc/events'
 
@@ -75,13 +76,14 @@ def run(ring):
     proxy = Proxy(ring, ring.nodes[:1])
     paths = ring.call('GET', '/v1/openapi.json', node=proxy).json()['paths']
     check_equal({path for path, operations in paths.items() if 'text/event-stream' in str(operations)},
-                {*STREAMS, SERVICE, ENTITY, PUSH, WEBRTC}, 'the routes with event streams')
+                {*STREAMS, SERVICE, ENTITY, ANYCAST, PUSH, WEBRTC}, 'the routes with event streams')
 
     streams = [(Stream(ring, proxy, path), method, cause) for each in STREAMS.values() for path, method, cause in each]
     # The node itself ends this stream unless a browser answers the challenge.
     Stream(ring, proxy, WEBRTC).expect_data('challenge')
     service = Stream(ring, proxy, '/v1/services/s?concurrency=4')
     entity = Stream(ring, proxy, '/v1/entity-types/e/commands?concurrency=4')
+    acceptor = Stream(ring, proxy, '/v1/topics/a/anycast?concurrency=4')
 
     def deliver(text):
         for stream, method, cause in streams:
@@ -93,6 +95,9 @@ def run(ring):
         service.expect_data(text)
         ask_entity(ring, proxy, text)
         entity.expect_data(text)
+        with contextlib.suppress(Unavailable):
+            ring.send('POST', f'/v1/topics/a/anycast?timeout={2 * ring.slowdown:.0f}s', text, node=proxy)
+        acceptor.expect_data(text)
 
     deliver('before')
     time.sleep(SILENCE)
