@@ -9,7 +9,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from context import equal, raises, together
-from remote import BYTES, TEXT, TIMEOUT, UNENCODABLE, HandlerFailure, seconds
+from remote import BYTES, DELETE, TEXT, TIMEOUT, UNENCODABLE, HandlerFailure, seconds
 from ring import await_true
 
 
@@ -45,7 +45,9 @@ def concurrent_updates_lose_nothing(t):
     sums = t.ring.map(t.name)
     together(6, lambda _: [sums.update("sum", lambda old: (old or 0) + 1, timeout=seconds(60)) for _ in range(3)])
     equal(sums.get("sum"), 18)
-    equal([sums.update("sum", lambda _: None), sums.get("sum")], [None, None])
+    with raises("InvalidError", "DELETE"):
+        sums.update("sum", lambda _: None)
+    equal([sums.update("sum", lambda _: DELETE), sums.update("sum", lambda _: None), sums.get("sum")], [None] * 3)
 
 
 def counters_and_fences_keep_64_bits(t):
@@ -171,6 +173,29 @@ def groups_retry_failures_and_set_hopeless_messages_aside(t):
     path = f"/v1/topics/{t.name}/groups/g/dead-letters"
     (dead,) = await_true(lambda: t.servers.call("GET", path).json()["messages"], "the dead letter")
     equal(dead["failure"]["attempts"], 1)
+
+
+def a_slow_handler_costs_other_messages_no_attempt(t):
+    topic, attempts = t.ring.topic(t.name), {}
+
+    def handle(message):
+        if message.value == 0:
+            await_true(message.is_cancelled, "the end of the stream")
+            time.sleep(3)
+        attempts.setdefault(message.value, message.attempt)
+
+    with raises("InvalidError", "function"):
+        topic.consume("g", None)
+    topic.consume("g", handle, ack_timeout=seconds(1), max_attempts=1)
+    for value in range(3):
+        topic.publish(value)
+    path = f"/v1/topics/{t.name}/groups/g/dead-letters"
+
+    def dead_letters():
+        return {int(each["value"]) for each in t.servers.call("GET", path).json()["messages"]}
+
+    await_true(lambda: 0 in attempts and {*attempts, *dead_letters()} == {0, 1, 2}, "all messages to end")
+    equal(attempts, {0: 1, 1: 1, 2: 1})
 
 
 def anycasts_pass_over_subscribers_that_decline(t):

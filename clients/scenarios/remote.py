@@ -25,6 +25,7 @@ COMMANDS = {
     "typescript": ["node", AGENTS / "agent.mjs"],
 }
 TEXT, BYTES, UNENCODABLE = {"$codec": "text"}, {"$codec": "bytes"}, {"$unencodable": True}
+DELETE = {"$delete": True}
 
 # Only ends a wait that would never end.
 TIMEOUT = 120

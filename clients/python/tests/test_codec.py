@@ -94,7 +94,24 @@ def test_replacing_a_value_keeps_the_fields_that_its_class_lacks() -> None:
         "items": [{"name": "milk", "count": 1}, jam, tea],
         "coupon": "x",
     }
-    assert replaced([Item("tea", 5), Item("jam")])["items"] == [{**tea, "count": 5}, jam]
+    assert replaced([Item("milk"), Item("jam")])["items"] == [{"name": "milk", "count": 1}, jam]
+
+
+def test_another_class_of_a_union_gets_no_foreign_fields() -> None:
+    written = Codec[Item | Model](Item | Model).encode_typed(Model(firstName="Ada"), b'{"name":"tea","gift":true}')
+    assert written[0] == b'{"firstName":"Ada"}'
+
+
+def test_models_that_would_read_back_differently_are_refused() -> None:
+    class Login(pydantic.BaseModel):
+        password: pydantic.SecretStr
+
+    class User(pydantic.BaseModel):
+        user_id: int = pydantic.Field(0, validation_alias="userId")
+
+    for model in (Login(password=pydantic.SecretStr("x")), User.model_validate({"userId": 2})):
+        with pytest.raises(CodecError, match="read back"):
+            Codec[object]().encode(model)
 
 
 def test_a_removed_key_of_a_dict_stays_removed() -> None:

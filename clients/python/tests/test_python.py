@@ -40,6 +40,16 @@ ring.close()
 """
 
 
+STUCK = """
+import os, sys, threading, kringle.blocking
+ring, begun = kringle.blocking.connect(), threading.Event()
+ring.queue(sys.argv[1]).work(lambda _: (begun.set(), threading.Event().wait()))
+ring.queue(sys.argv[1]).enqueue(1)
+begun.wait()
+ring.close(0.1)
+"""
+
+
 def with_ring(test: Callable[[kringle.Client, str], Awaitable[None]]) -> Callable[[], None]:
     async def main() -> None:
         async with kringle.connect() as ring:
@@ -51,6 +61,41 @@ def with_ring(test: Callable[[kringle.Client, str], Awaitable[None]]) -> Callabl
 def test_a_forked_child_leaves_the_connections_and_leases_of_its_parent_alone() -> None:
     result = subprocess.run([sys.executable, "-c", FORKING, uuid.uuid4().hex], capture_output=True, timeout=60)
     assert (result.stdout, result.stderr) == (b"still held\n", b"")
+
+
+def test_a_stuck_handler_does_not_keep_the_process_alive() -> None:
+    subprocess.run([sys.executable, "-c", STUCK, uuid.uuid4().hex], check=True, timeout=60)
+
+
+def test_a_handler_may_close_its_client() -> None:
+    name = uuid.uuid4().hex
+    with kringle.blocking.connect() as ring:
+        task = ring.queue(name).enqueue(1)
+        ring.queue(name).work(lambda _: ring.close())
+        ring.run()
+    with kringle.blocking.connect() as ring:
+        status = ring.queue(name).status(task)
+        assert status and status.attempt == 1 and status.state != "waiting"
+
+
+@with_ring
+async def test_closing_lets_a_cancelled_handler_clean_up(ring: kringle.Client, name: str) -> None:
+    begun, cleaned = asyncio.Event(), asyncio.Event()
+
+    async def hang(_: kringle.Task[int]) -> None:
+        try:
+            begun.set()
+            await asyncio.Event().wait()
+        finally:
+            await ring.store.increment(name)
+            await ring.store.increment(name)
+            cleaned.set()
+
+    worker = await ring.queue(name, int).work(hang)
+    await ring.queue(name, int).enqueue(1)
+    await begun.wait()
+    await worker.close(0)
+    await cleaned.wait()
 
 
 def test_threads_share_a_client_and_run_their_own_functions() -> None:

@@ -35,6 +35,7 @@ function imported(_, value) {
   if (value?.$handle) return handles[value.$handle];
   if (value?.$codec) return kringle[value.$codec];
   if (value?.$unencodable) return NaN;
+  if (value?.$delete) return kringle.DELETE;
   if (value?.$function) {
     return (argument) =>
       new Promise((resolve, reject) => {

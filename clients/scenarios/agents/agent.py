@@ -59,6 +59,8 @@ def imported(value: dict[str, Any]) -> Any:
             return {"text": kringle.Text, "bytes": bytes}[name]
         case {"$unencodable": _}:
             return float("nan")
+        case {"$delete": _}:
+            return kringle.DELETE
         case {"$function": number}:
             return function(number)
     return value

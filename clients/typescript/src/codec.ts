@@ -1,4 +1,5 @@
 import { isUtf8 } from "node:buffer";
+import { inspect } from "node:util";
 import { CodecError } from "./errors.js";
 import { parse, stringify } from "./json.js";
 
@@ -93,7 +94,8 @@ export function isWellFormed(value: string): boolean {
 
 /** @internal */
 export function reasonOf(thrown: unknown): string {
-  return thrown instanceof Error ? thrown.message : String(thrown);
+  if (thrown instanceof Error && typeof thrown.message === "string") return thrown.message;
+  return typeof thrown === "string" ? thrown : inspect(thrown, { customInspect: false });
 }
 
 function view(data: Uint8Array): Buffer {

@@ -129,7 +129,7 @@ export class Entities<S, C, R> {
       return { delivery: command, run, failed: expectedError };
     };
     const path = `/v1/entity-types/${this.#name}/commands${query({ concurrency, confirm: true, heartbeats: true })}`;
-    return Worker.start(this.#transport, { path, concurrency, job, isReturnable: true });
+    return Worker.start(this.#transport, { path, concurrency, handler, job, isReturnable: true });
   }
 
   async #send(key: string, command: C, tell: boolean, options: SendOptions): Promise<Buffer> {

@@ -6,6 +6,7 @@ export type { Command, Entities, EntityCodecs } from "./entities.js";
 export * from "./errors.js";
 export type { Lease, LeaseOptions } from "./leases.js";
 export type * from "./options.js";
+export { DELETE } from "./records.js";
 export type { DeleteOptions, ExpiringOptions, PutOptions, Records, StoredRecord } from "./records.js";
 export type { Call, CallOptions, HostOptions, Service } from "./services.js";
 export type { EnqueueOptions, Queue, Task, TaskStatus } from "./tasks.js";

@@ -1,6 +1,6 @@
 import { bytes, type Codec, type Content, contentOf, decode, encode } from "./codec.js";
 import { StaleReadError, untilNoConflict } from "./conflicts.js";
-import { CodecError, ConflictError } from "./errors.js";
+import { CodecError, ConflictError, InvalidError } from "./errors.js";
 import type { Options, WriteOptions } from "./options.js";
 import {
   checkName,
@@ -19,6 +19,9 @@ import type { Transport } from "./transport.js";
 import { Watch } from "./watches.js";
 
 const PAGE = 500;
+
+/** Makes {@link Records.update} delete the record. */
+export const DELETE = Symbol("delete");
 
 /** A value with its version, which every write raises. */
 export interface StoredRecord<T> {
@@ -91,23 +94,30 @@ export class Records<T> {
   }
 
   /**
-   * Replaces the value with the result of `change`, and returns that. Undefined stands for no value.
+   * Replaces the value with the result of `change`, and returns the new value.
+   *
+   * `change` gets undefined if there is no value, and may then return undefined to write nothing. It returns
+   * {@link DELETE} to delete the record, so that a forgotten `return` cannot do that.
    *
    * `change` runs again if another write comes in between, so it must have no side effects. The record keeps its
    * expiry unless `ttl` is given. Throws a ConflictError if all attempts until the deadline conflict.
    */
-  async update<R extends T | undefined>(
+  async update<R extends T | typeof DELETE | undefined>(
     key: string,
     change: (old: T | undefined) => R | Promise<R>,
     options: ExpiringOptions = {},
-  ): Promise<R> {
+  ): Promise<R extends typeof DELETE ? undefined : R> {
     return untilNoConflict(this.#transport.timeoutOf(options), options.signal, async (left) => {
       const old = await this.#transport.find(read(this.#path("kv", key), left()));
-      const value = await change(old && decode(this.codec, old.body));
+      const result = await change(old && decode(this.codec, old.body));
+      if (old && result === undefined) {
+        throw new InvalidError("the function of an update has returned nothing: return the value, or DELETE");
+      }
+      const value = result === DELETE ? undefined : (result as T | undefined);
       await this.#replace(key, old, value, { ...options, ...left() }).catch((error) => {
         throw error instanceof ConflictError ? new StaleReadError() : error;
       });
-      return value;
+      return value as R extends typeof DELETE ? undefined : R;
     });
   }
 

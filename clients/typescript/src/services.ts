@@ -85,7 +85,7 @@ export class Service<T, R> {
     };
     const deduplicate = duration(options.deduplicate);
     const path = this.#path + query({ concurrency, deduplicate, idempotent, confirm: true, heartbeats: true });
-    return Worker.start(this.#transport, { path, concurrency, job });
+    return Worker.start(this.#transport, { path, concurrency, handler, job });
   }
 }
 

@@ -131,7 +131,7 @@ export class Queue<T> {
       return { delivery: task, run: async () => this.#done(await handler(task)), failed };
     };
     const path = `${this.#path}/work${query({ concurrency, confirm: true, heartbeats: true })}`;
-    return Worker.start(this.#transport, { path, concurrency, job, isReturnable: true });
+    return Worker.start(this.#transport, { path, concurrency, handler, job, isReturnable: true });
   }
 
   /** The task has had its effect, so a bad result must not make it run again. */

@@ -178,7 +178,7 @@ export class Topic<T> {
         failed: (error) => (error instanceof NonRetryableError ? failure(error, { noRetry: true }) : undefined),
       };
     };
-    return Worker.start(this.#transport, { path: this.#path + parameters, concurrency, job, isGroup: true });
+    return Worker.start(this.#transport, { path: this.#path + parameters, concurrency, handler, job, isGroup: true });
   }
 
   /**
@@ -205,7 +205,7 @@ export class Topic<T> {
       };
     };
     const path = `${this.#path}/anycast${query({ concurrency, confirm: true, heartbeats: true })}`;
-    return Worker.start(this.#transport, { path, concurrency, job });
+    return Worker.start(this.#transport, { path, concurrency, handler, job });
   }
 }
 

@@ -1,4 +1,4 @@
-import { type Codec, decode } from "./codec.js";
+import { type Codec, decode, reasonOf } from "./codec.js";
 import { ClosedError, InvalidError, KringleError } from "./errors.js";
 import { type Event, type Opened, openStream, reopenStream } from "./events.js";
 import { read } from "./request.js";
@@ -62,6 +62,7 @@ export interface Job {
 export interface Kind {
   path: string;
   concurrency: number;
+  handler: unknown;
   job: (event: Event, session: Session) => Job;
   /** Whether work that has begun may be handed back, because the ring may run it again. */
   isReturnable?: boolean;
@@ -101,6 +102,9 @@ export class Worker implements AsyncDisposable {
 
   /** @internal */
   static async start(transport: Transport, kind: Kind): Promise<Worker> {
+    if (typeof kind.handler !== "function" || /Generator/.test(kind.handler.constructor.name)) {
+      throw new InvalidError(`a handler must be a function without 'yield', was ${reasonOf(kind.handler)}`);
+    }
     if (!(kind.concurrency >= 1)) throw new InvalidError(`the concurrency must be at least 1, was ${kind.concurrency}`);
     return new Worker(transport, kind, await openStream(transport, read(kind.path)));
   }
@@ -113,7 +117,7 @@ export class Worker implements AsyncDisposable {
 
   /**
    * Takes no new work, and gives running handlers `grace` milliseconds (20 s) to finish. It then aborts their signals,
-   * and their tasks and messages go back without using up an attempt.
+   * and their tasks and messages go back without using up an attempt. A handler must not await this, which waits for it.
    */
   close(grace = GRACE): Promise<void> {
     this.#reconnection.abort(new ClosedError("the worker is closed"));
@@ -134,8 +138,9 @@ export class Worker implements AsyncDisposable {
       for (;;) {
         const session = this.#session;
         for (let event; (event = await session.stream.next());) this.#dispatch(session, event);
-        if (!this.#kind.isGroup) this.#cancel((running) => running.session === session);
+        this.#cancel((running) => running.session === session);
         if (signal.aborted) return;
+        if (!session.stream.ending) await this.#awaitFreeSlot(signal);
         const opened = await reopenStream(this.#transport, session.stream, read(this.#kind.path, { signal }));
         this.#session = this.#sessionOf(opened);
       }
@@ -148,6 +153,19 @@ export class Worker implements AsyncDisposable {
       this.#transport.outcome.resolve(this.#failure);
       void this.close();
     }
+  }
+
+  /** New work would otherwise time out behind the handlers of the old stream, without having begun. */
+  async #awaitFreeSlot(signal: AbortSignal): Promise<void> {
+    if (!this.#slots.tryAcquire()) {
+      this.#transport.logger.warn("a worker reconnects once one of its handlers has finished");
+      // A pending promise alone would let the process exit.
+      const keepAlive = setInterval(() => {}, 60_000);
+      const isAcquired = await this.#slots.acquire(Infinity, signal);
+      clearInterval(keepAlive);
+      if (!isAcquired) return;
+    }
+    this.#slots.release();
   }
 
   #dispatch(session: Session, event: Event): void {
@@ -188,7 +206,7 @@ export class Worker implements AsyncDisposable {
       error = invalid;
     }
     if (!job.delivery.isCancelled) this.#transport.logger.warn("a handler has failed", error);
-    return failure(error instanceof Error ? `${error.name}: ${error.message}` : error);
+    return failure(error instanceof Error ? `${error.name}: ${reasonOf(error)}` : error);
   }
 
   async #drain(deadline: number): Promise<void> {

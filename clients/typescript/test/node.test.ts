@@ -46,6 +46,11 @@ withRing("more calls than may be in flight wait their turn", async (ring, name) 
   assert.equal(new Set(sums).size, 400);
 });
 
+withRing("a handler may throw what cannot be turned into a string", async (ring, name) => {
+  await ring.service(name).host(() => Promise.reject(Object.create(null)));
+  await assert.rejects(ring.service(name).call("k", 1), { name: "HandlerError" });
+});
+
 withRing("blobs stream in both directions", async (ring) => {
   const chunks = [randomBytes(400_000), randomBytes(300_000)];
   const { id } = await ring.blobs.put(Readable.from(chunks));

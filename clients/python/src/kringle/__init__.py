@@ -36,7 +36,7 @@ from .errors import (
     UnavailableError,
 )
 from .leases import Lease
-from .records import Record, Records
+from .records import DELETE, Delete, Record, Records
 from .services import Call, Service
 from .tasks import Queue, Task, TaskStatus
 from .topics import Message, Start, Subscription, Topic
@@ -45,6 +45,7 @@ from .watches import Change, Watch
 from .workers import Delivery, Handler, Worker
 
 __all__ = [
+    "DELETE",
     "AccessError",
     "Blob",
     "Blobs",
@@ -58,6 +59,7 @@ __all__ = [
     "ConfigurationError",
     "ConflictError",
     "DeclineError",
+    "Delete",
     "Delivery",
     "Entities",
     "FencedError",

@@ -91,7 +91,7 @@ def content_of(fields: dict[str, Any]) -> bytes:
 def _plain(value: Any) -> Any:
     """Returns what stands in JSON for a value that the module json does not know."""
     if hasattr(value, "model_dump"):
-        return value.model_dump(mode="json", by_alias=True)
+        return _checked_dump(value)
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
         return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
     if isinstance(value, enum.Enum):
@@ -105,6 +105,14 @@ def _plain(value: Any) -> Any:
     if isinstance(value, (set, frozenset)):
         return list(value)
     raise TypeError(f"JSON has no form for a {type(value).__name__}")
+
+
+def _checked_dump(model: Any) -> Any:
+    """A secret, or an alias for only one direction, would silently store something else."""
+    dump = model.model_dump(mode="json", by_alias=True, round_trip=True)
+    if type(model).model_validate_json(json.dumps(dump)).model_dump() != model.model_dump():
+        raise ValueError(f"this {type(model).__name__} would read back differently; check its secrets and aliases")
+    return dump
 
 
 _ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_plain)
@@ -197,7 +205,8 @@ def _with_unknown(new: Any, known: Any, stored: Any) -> Any:
     if new == known and type(new) is type(known) and not isinstance(new, (dict, list)):
         return stored
     if isinstance(new, dict) and isinstance(known, dict) and isinstance(stored, dict):
-        unknown = {name: value for name, value in stored.items() if name not in known}
+        # An object with other fields is of another class.
+        unknown = {name: value for name, value in stored.items() if name not in known and new.keys() == known.keys()}
         return unknown | {
             name: _with_unknown(value, known[name], stored[name]) if name in known and name in stored else value
             for name, value in new.items()
@@ -208,12 +217,8 @@ def _with_unknown(new: Any, known: Any, stored: Any) -> Any:
 
 
 def _with_unknown_items(new: list[Any], known: list[Any], stored: list[Any]) -> list[Any]:
-    """Follows unchanged items wherever they have moved, and a single changed item in its place."""
+    """Follows unchanged items wherever they have moved. A changed item might be another one."""
     places: dict[str, collections.deque[int]] = collections.defaultdict(collections.deque)
     for index, item in enumerate(known):
         places[repr(item)].append(index)
-    found = [places[repr(item)].popleft() if places[repr(item)] else None for item in new]
-    merged = [item if place is None else stored[place] for item, place in zip(new, found, strict=True)]
-    if len(new) == len(known) and found.count(None) == 1 and (changed := found.index(None)) not in found:
-        merged[changed] = _with_unknown(new[changed], known[changed], stored[changed])
-    return merged
+    return [stored[places[repr(item)].popleft()] if places[repr(item)] else item for item in new]

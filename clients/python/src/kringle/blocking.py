@@ -100,7 +100,7 @@ class Records(Generic[T]):
     def update(
         self,
         key: str,
-        change: Callable[[T | None], T | None],
+        change: Callable[[T | None], T | kringle.Delete | None],
         *,
         ttl: float | None = None,
         fence: int | None = None,
@@ -109,7 +109,7 @@ class Records(Generic[T]):
         """See `kringle.Records.update`. ``change`` runs in the calling thread."""
         caller = Caller()
 
-        async def changed(old: T | None) -> T | None:
+        async def changed(old: T | None) -> T | kringle.Delete | None:
             return await caller.call(change, old)
 
         return caller.run(lambda: self._inner.update(key, changed, ttl=ttl, fence=fence, timeout=timeout))

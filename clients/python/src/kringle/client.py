@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import contextvars
 import signal
 from collections.abc import Awaitable, Callable, Iterator
 from typing import Any, TypeVar, overload
@@ -22,7 +23,7 @@ from .services import Service
 from .tasks import Queue
 from .topics import Topic
 from .transactions import Transaction
-from .workers import GRACE
+from .workers import GRACE, IS_IN_HANDLER
 
 T = TypeVar("T")
 S = TypeVar("S")
@@ -181,7 +182,13 @@ class Client:
             raise error
 
     async def close(self, grace: float = GRACE) -> None:
-        """Drains the workers as `Worker.close` does, ends streams and leases, and waits for the calls in flight."""
+        """Drains the workers as `Worker.close` does, ends streams and leases, and waits for the calls in flight.
+
+        In a handler, it starts all that and returns at once.
+        """
+        if IS_IN_HANDLER.get():
+            self._closing = contextvars.Context().run(asyncio.ensure_future, self.close(grace))
+            return
         runtime = self._transport.started()
         try:
             if runtime:

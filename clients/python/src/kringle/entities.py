@@ -12,7 +12,7 @@ from ._session import Result, Session
 from ._transport import Transport
 from .records import json_body
 from .services import expected_error
-from .workers import Delivery, Handler, Job, Rules, Worker
+from .workers import Delivery, Handler, Job, Rules, Worker, checked
 
 S = TypeVar("S")
 C = TypeVar("C")
@@ -148,6 +148,7 @@ class Entities(Generic[S, C, R]):
 
     async def host(self, handler: Handler[Command[S, C], R], *, concurrency: int = 16) -> Worker:
         """Handles commands, for up to ``concurrency`` entities at a time. A handler that raises changes nothing."""
+        checked(handler)
 
         def job(event: Event, _: Session) -> Job:
             command = Command(self._state, self._command, event.json())

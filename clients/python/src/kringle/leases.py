@@ -185,6 +185,10 @@ class Lease:
         has_cancelled = bool(self._loss and body)
         if sys.version_info >= (3, 11) and has_cancelled and body:
             has_cancelled = body.uncancel() == 0
-        await self.release()
+        if self._loss and self._runtime and self._runtime is self._transport.started():
+            # The ring may be unreachable, and the holder must learn of its loss now.
+            self._runtime.spawn(self.release())
+        else:
+            await self.release()
         if self._loss and (kind is None or (kind is asyncio.CancelledError and has_cancelled)):
             raise self._loss

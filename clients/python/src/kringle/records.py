@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import enum
 import inspect
 import json
 import time
@@ -20,6 +21,16 @@ T = TypeVar("T")
 R = TypeVar("R")
 
 _PAGE = 500
+
+
+class Delete(enum.Enum):
+    """The type of `DELETE`."""
+
+    DELETE = enum.auto()
+
+
+DELETE = Delete.DELETE
+"""Makes `Records.update` delete the record."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,13 +114,16 @@ class Records(Generic[T]):
     async def update(
         self,
         key: str,
-        change: Callable[[T | None], T | Awaitable[T | None] | None],
+        change: Callable[[T | None], T | Delete | Awaitable[T | Delete | None] | None],
         *,
         ttl: float | None = None,
         fence: int | None = None,
         timeout: float | None = None,
     ) -> T | None:
-        """Replaces the value with the result of ``change``, and returns that. None stands for no value.
+        """Replaces the value with the result of ``change``, and returns the new value.
+
+        ``change`` gets None if there is no value, and may then return None to write nothing. It returns
+        ``kringle.DELETE`` to delete the record, so that a forgotten ``return`` cannot do that.
 
         ``change`` runs again if another write comes in between, so it must have no side effects. The record keeps its
         expiry unless ``ttl`` is given, and the fields that the type does not declare. Raises ConflictError if all
@@ -118,7 +132,10 @@ class Records(Generic[T]):
 
         async def attempt(left: Callable[[], float]) -> T | None:
             current = await self._send(read(self._path("kv", key), left()))
-            new: T | None = await outcome_of(change(self._codec.decode(current.body) if current else None))
+            result = await outcome_of(change(self._codec.decode(current.body) if current else None))
+            if current and result is None:
+                raise InvalidError("the function of an update has returned None: return the value, or kringle.DELETE")
+            new: T | None = None if result is DELETE else result
             await self._replace(key, current, new, ttl, fence, left())
             return new
 

@@ -11,7 +11,7 @@ from ._request import Request, duration, keyed, message_headers, query, segment
 from ._session import Result, Session
 from ._transport import Transport
 from .errors import ServiceError
-from .workers import Delivery, Handler, Job, Rules, Worker
+from .workers import Delivery, Handler, Job, Rules, Worker, checked
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -81,6 +81,7 @@ class Service(Generic[T, R]):
         With ``deduplicate``, the ring keeps the response to each idempotency key for so many seconds. Such a call runs
         again after its host was lost only if the service is ``idempotent``. Any other call may then run twice.
         """
+        checked(handler)
 
         def job(event: Event, _: Session) -> Job:
             call = Call(self._request, event.json())

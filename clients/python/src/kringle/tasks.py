@@ -14,7 +14,7 @@ from ._request import Request, duration, message_headers, millis, query, read, s
 from ._session import Result, Session
 from ._transport import Transport
 from .errors import CodecError, NonRetryableError, NotFoundError, RetryAfterError
-from .workers import Delivery, Handler, Job, Rules, Worker
+from .workers import Delivery, Handler, Job, Rules, Worker, checked
 
 T = TypeVar("T")
 
@@ -124,6 +124,7 @@ class Queue(Generic[T]):
         What the handler returns is the task's result, unless it exceeds 64 KiB. If it raises, the task is retried; see
         NonRetryableError and RetryAfterError. It is cancelled when its attempt times out or goes to another worker.
         """
+        checked(handler)
         runtime = self._transport.runtime()
 
         def job(event: Event, session: Session) -> Job:

@@ -16,7 +16,7 @@ from ._request import Request, duration, message_headers, query, read, segment
 from ._session import Result, Session
 from ._transport import Transport
 from .errors import DeclineError, MissedMessagesError, NonRetryableError
-from .workers import Delivery, Handler, Job, Rules, Worker
+from .workers import Delivery, Handler, Job, Rules, Worker, checked
 
 T = TypeVar("T")
 
@@ -173,6 +173,7 @@ class Topic(Generic[T]):
         ``max_attempts`` (16) or a NonRetryableError, it becomes a dead letter. A handler has ``ack_timeout`` (30 s).
         If the topic has dropped unread messages, ``on_missed`` is told; by default that is logged.
         """
+        checked(handler)
 
         def job(event: Event, _: Session) -> Job:
             if event.type != "missed":
@@ -213,6 +214,7 @@ class Topic(Generic[T]):
 
     async def accept(self, handler: Handler[Delivery[T], object], *, concurrency: int = 1) -> Worker:
         """Answers anycasts with the handler's result. A handler that raises declines; DeclineError is not logged."""
+        checked(handler)
 
         def job(event: Event, _: Session) -> Job:
             offer = event.json()

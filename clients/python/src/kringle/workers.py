@@ -7,7 +7,6 @@ import contextvars
 import functools
 import inspect
 from collections.abc import Awaitable, Callable, Mapping
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Any, Generic, TypeAlias, TypeVar
 
@@ -16,6 +15,7 @@ from ._codec import Codec
 from ._events import Event, EventStream, log, open_stream, reopen_stream
 from ._request import read
 from ._session import Result, Session
+from ._threads import Threads
 from ._transport import Transport
 from .errors import InvalidError, KringleError
 
@@ -27,6 +27,8 @@ Handler: TypeAlias = Callable[[T], Awaitable[R]] | Callable[[T], R]
 
 GRACE = 20.0
 _LAST_RESULTS_TIMEOUT = 3.0
+
+IS_IN_HANDLER = contextvars.ContextVar("kringle.is_in_handler", default=False)
 
 
 class Delivery(Generic[T]):
@@ -78,6 +80,13 @@ class _Running:
     job: Job
     has_begun: bool = False
     is_in_thread: bool = False
+    is_interrupted: bool = False
+
+    def interrupt(self, task: asyncio.Task[None]) -> None:
+        """A second cancellation would cut the handler's clean-up short."""
+        if not self.is_interrupted:
+            self.is_interrupted = True
+            task.cancel()
 
 
 class Worker:
@@ -94,7 +103,7 @@ class Worker:
         self._rules = rules
         self._job = job
         self._slots = asyncio.Semaphore(concurrency)
-        self._threads = ThreadPoolExecutor(concurrency, "kringle-handler")
+        self._threads = Threads(concurrency)
         self._running: dict[asyncio.Task[None], tuple[Session, int, _Running]] = {}
         self._closing: asyncio.Task[None] | None = None
         self._failure: KringleError | None = None
@@ -116,10 +125,12 @@ class Worker:
         """Takes no new work, and gives running handlers ``grace`` seconds to finish.
 
         It then cancels them, and their tasks and messages go back without using up an attempt. A handler in a thread
-        cannot be stopped, and only sees ``is_cancelled``.
+        cannot be stopped, and only sees ``is_cancelled``. In a handler, this starts the closing and returns at once.
         """
         if self._transport.started() is self._runtime:
-            await asyncio.shield(self._begin_closing(grace))
+            closing = self._begin_closing(grace)
+            if not IS_IN_HANDLER.get():
+                await asyncio.shield(closing)
 
     def _begin_closing(self, grace: float) -> asyncio.Task[None]:
         self._closing = self._closing or self._runtime.spawn(self._drain(grace))
@@ -134,10 +145,10 @@ class Worker:
                 session = self._session
                 while event := await session.stream.next():
                     self._dispatch(session, event)
-                if not self._rules.is_group:
-                    self._cancel(session, None)
+                self._cancel(session, None)
                 if self._closing:
                     return
+                await self._await_free_slot(session.stream)
                 reopened = await reopen_stream(self._transport, session.stream, lambda: read(self._path))
                 self._session = self._session_of(*reopened)
         except Exception as cause:
@@ -148,6 +159,13 @@ class Worker:
             self._failure = failure
             self._runtime.end(failure)
             self._begin_closing(GRACE)
+
+    async def _await_free_slot(self, ended: EventStream) -> None:
+        """New work would otherwise time out behind the handlers of the old stream, without having begun."""
+        if self._slots.locked() and not ended.ending:
+            log.warning("a worker reconnects once one of its handlers has finished")
+            async with self._slots:
+                pass
 
     def _dispatch(self, session: Session, event: Event) -> None:
         number = int(event.fields["id"])
@@ -164,10 +182,11 @@ class Worker:
             if its_session is session and number in (None, its_number) and not running.job.delivery.is_cancelled:
                 running.job.delivery.is_cancelled = True
                 if self._rules.is_interruptible and running.has_begun and not running.is_in_thread:
-                    task.cancel()
+                    running.interrupt(task)
 
     async def _run(self, session: Session, number: int, running: _Running) -> None:
         job = running.job
+        IS_IN_HANDLER.set(True)
         # The node counts only the work of the current stream, and a group sends messages ahead.
         async with self._slots:
             if not session.stream.is_open or (self._closing and self._rules.is_group):
@@ -188,8 +207,7 @@ class Worker:
         if inspect.iscoroutinefunction(handler):
             return await handler(delivery)
         running.is_in_thread = True
-        run = contextvars.copy_context().run
-        outcome = await self._runtime.loop.run_in_executor(self._threads, run, _in_thread, handler, delivery)
+        outcome = await self._threads.run(lambda: handler(delivery))
         running.is_in_thread = False
         return await outcome if inspect.isawaitable(outcome) else outcome
 
@@ -210,8 +228,8 @@ class Worker:
             self._reader.cancel()
             for task, (_, _, running) in self._running.items():
                 running.job.delivery.is_cancelled = True
-                task.cancel()
-            self._threads.shutdown(wait=False)
+                running.interrupt(task)
+            self._threads.shutdown()
             self._runtime.workers.discard(self)
             self._ended.set()
         if self._running:
@@ -228,12 +246,11 @@ class Worker:
             await session.retire()
 
 
-def _in_thread(handler: Callable[[Any], Any], delivery: Delivery[Any]) -> Any:
-    """A future cannot carry StopIteration, and SystemExit would end the event loop."""
-    try:
-        return handler(delivery)
-    except (StopIteration, SystemExit) as failure:
-        raise RuntimeError(f"the handler raised {failure!r}") from failure
+def checked(handler: T) -> T:
+    """Refuses what would count as a handler, but run nothing."""
+    if not callable(handler) or inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
+        raise InvalidError(f"a handler must be a function without 'yield', was {handler!r:.60}")
+    return handler
 
 
 def _failure(job: Job, failure: Exception) -> Result:
