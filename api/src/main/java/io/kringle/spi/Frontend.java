@@ -49,6 +49,12 @@ public interface Frontend {
     }
 
     /**
+     * Sends the programs that handle work to other nodes, each once it has finished what it has.
+     * The node calls this when it begins to stop, and hands out no more work.
+     */
+    default void beginStop() {}
+
+    /**
      * Ends all event streams, waits up to two seconds for requests in progress, and closes the
      * port. Idempotent.
      */

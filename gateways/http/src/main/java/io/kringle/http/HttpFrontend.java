@@ -110,7 +110,8 @@ public final class HttpFrontend implements Frontend {
                           tls.isPresent(),
                           settings.host(),
                           server.address()));
-              return new Running(server, slots, tls).withMeters(context.node().meters());
+              return new Running(server, slots, StreamRegistry.of(shared), tls)
+                  .withMeters(context.node().meters());
             });
   }
 
@@ -156,7 +157,8 @@ public final class HttpFrontend implements Frontend {
     return Optional.of(Authenticator.of(context));
   }
 
-  private record Running(HttpServer server, StreamSlots slots, Optional<Tls> tls)
+  private record Running(
+      HttpServer server, StreamSlots slots, StreamRegistry streams, Optional<Tls> tls)
       implements Server {
     Server withMeters(MeterRegistry meters) {
       meters.gauge("kringle.http.connections", server, HttpServer::openConnections);
@@ -179,6 +181,11 @@ public final class HttpFrontend implements Frontend {
     @Override
     public Optional<String> reloadCertificate(List<X509Certificate> ringAuthorities) {
       return tls.flatMap(present -> present.reload(ringAuthorities));
+    }
+
+    @Override
+    public void beginStop() {
+      streams.retireWorkers();
     }
 
     @Override

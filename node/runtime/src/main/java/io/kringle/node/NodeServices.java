@@ -51,6 +51,7 @@ final class NodeServices {
 
   /** Rejects new work, and waits for the application's handlers. */
   CompletionStage<Void> quiesce() {
+    frontends.values().forEach(Frontend.Server::beginStop);
     return ignoringFailure(
         "waiting for handlers",
         () -> platform.quiesce(all(features.beginDrain(), FeatureRuntime::drain)));

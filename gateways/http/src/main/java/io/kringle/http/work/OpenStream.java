@@ -106,6 +106,13 @@ public final class OpenStream {
             });
   }
 
+  /** A consumer stays, because retiring would take back the messages that it is handling. */
+  void retireWorker() {
+    if (assignee instanceof WorkStreams.Session) {
+      assignee.retire(EndedJson.NODE_STOPS);
+    }
+  }
+
   boolean belongsTo(String token) {
     return opening.caller().id().equals(token);
   }

@@ -31,6 +31,7 @@ public final class StreamRegistry {
 
   private final GatewayLinks links;
   private final Map<String, OpenStream> open = new ConcurrentHashMap<>();
+  private volatile boolean isStopping;
 
   private StreamRegistry(GatewayLinks links) {
     this.links = links;
@@ -42,9 +43,19 @@ public final class StreamRegistry {
         .shared(StreamRegistry.class, () -> new StreamRegistry(context.links()));
   }
 
-  /** Rejects malformed parameters, before the stream of a request has taken anything. */
+  /** Rejects a worker that cannot be served, before its stream has taken anything. */
   public static void check(Request request) {
     request.query().flag(HEARTBEATS.name());
+    if (of(request.context()).isStopping) {
+      throw ProblemException.of(
+          new KringleException(KringleException.Kind.CLOSED, "the node is stopping; use another"));
+    }
+  }
+
+  /** Ends the stream of each worker once it has answered, and refuses new ones. */
+  public void retireWorkers() {
+    isStopping = true;
+    open.values().forEach(OpenStream::retireWorker);
   }
 
   /** Adds the stream of a request, which hands out the work of a service, type, queue or topic. */
