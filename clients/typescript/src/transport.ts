@@ -25,6 +25,8 @@ const BYTES_PER_MILLISECOND = 1 << 10;
 const RETRY_WINDOW = 100_000;
 /** A shorter attempt would only turn a definite refusal into a timeout. */
 const MIN_ATTEMPT = 250;
+/** The ring needs this much of an attempt to say that there is no host. */
+const HOST_WAIT = 4500;
 
 /** Sends requests to a ring, with retries, deadlines, failover and discovery. */
 export class Transport {
@@ -132,6 +134,9 @@ export class Transport {
         refusal ??= error;
       } else if (isPassing(error) && error.status !== 507) {
         if (error.status) refusal = error;
+      } else if (error.kind === "no-service" && deadline - performance.now() > HOST_WAIT) {
+        // Its host may be moving to another node.
+        refusal = error;
       } else {
         throw isFirstResult(error) ? error : verdict(error, doubt);
       }

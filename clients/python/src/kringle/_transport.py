@@ -39,6 +39,8 @@ _BYTES_PER_SECOND = 1 << 20
 _RETRY_WINDOW = 100.0
 # A shorter attempt would only turn a definite refusal into a timeout.
 _MIN_ATTEMPT = 0.25
+# The ring needs this much of an attempt to say that there is no host.
+_HOST_WAIT = 4.5
 
 
 def backoff(failures: int, *, first: float = 0.02, longest: float = 1) -> float:
@@ -197,6 +199,9 @@ class Transport:
                     refusal = refusal or error
                 elif is_passing(error) and error.status != 507:
                     refusal = error if error.status else refusal
+                elif error.kind == "no-service" and deadline - time.monotonic() > _HOST_WAIT:
+                    # Its host may be moving to another node.
+                    refusal = error
                 elif _is_first_result(error):
                     raise error from None
                 else:
