@@ -174,7 +174,7 @@ class BadRequestsTest {
         "PATCH /v1/kv/a",
         "OPTIONS /v1/kv/a",
         "PATCH /v1/topics/t",
-        "GET /v1/topics/t/anycast",
+        "PUT /v1/topics/t/anycast",
         "PUT /v1/ring",
         "POST /healthz",
       })
