@@ -67,7 +67,13 @@ final class MemberHealthTest {
 
   @Test
   void runningNodeIsNotReadyWhileItsReplicaIsCopiedAgain() {
-    VirtualRing ring = new VirtualRing(3, Map.of("replication.transfer.bytes-per-second", 50_000));
+    Map<String, Object> slow =
+        Map.of(
+            "replication.transfer.bytes-per-second", 1000, "replication.transfer.chunk-bytes", 100);
+    VirtualRing ring = new VirtualRing(3, slow);
+    for (int i = 0; i < 300; i++) {
+      ring.put("key" + i, "v".repeat(1_000));
+    }
     assertThat(health(ring, 2).isReady()).isTrue();
     ring.simulation().network().partition(List.of(ring.id(0), ring.id(1)), List.of(ring.id(2)));
     ring.run(30);
@@ -81,11 +87,13 @@ final class MemberHealthTest {
             ring.simulation()
                 .runUntil(ring.stack(2).replication()::lacksRecords, VirtualRing.LIMIT))
         .isTrue();
+    // The other arcs find their leaders again.
+    ring.run(15);
     assertThat(health(ring, 2).isReady()).isFalse();
     assertThat(health(ring, 2).problems()).singleElement().asString().contains("copied again");
     assertThat(health(ring, 0).isReady()).isTrue();
 
-    ring.run(60);
+    ring.run(600);
     assertThat(health(ring, 2).isReady()).isTrue();
   }
 
