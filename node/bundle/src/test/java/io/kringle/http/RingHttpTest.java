@@ -22,7 +22,7 @@ final class RingHttpTest extends GatewayFixture {
   @CsvSource({
     "POST, /v1/kv/a, 'GET, HEAD, PUT, DELETE'",
     "PUT, /v1/topics/t, 'DELETE, POST, GET'",
-    "GET, /v1/topics/t/anycast, POST",
+    "GET, /v1/topics/t/batch, POST",
     "GET, /v1/broadcast, POST",
     "GET, /v1/topics/t/retention, PUT",
     "GET, /v1/topics/t/durable/n, DELETE",

@@ -64,6 +64,7 @@ class RoutePermissionsTest {
       GET /v1/topics/{topic} read,work
       POST /v1/topics/{topic}/batch publish
       POST /v1/topics/{topic}/anycast publish
+      GET /v1/topics/{topic}/anycast work
       PUT /v1/topics/{topic}/retention -
       DELETE /v1/topics/{topic}/durable/{name...} -
       DELETE /v1/topics/{topic}/groups/{group} -
