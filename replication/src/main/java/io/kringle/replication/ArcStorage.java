@@ -1,10 +1,13 @@
 package io.kringle.replication;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -240,7 +243,15 @@ public interface ArcStorage extends StorageReader {
   record LogEntry(long index, Bytes entry) {}
 
   /** The storage key of a record. */
-  record RecordKey(Id id, String key) {}
+  record RecordKey(Id id, String key) {
+    /** Whether a scan of an arc reaches this key after another: by id, then by the key's bytes. */
+    public boolean follows(RecordKey other, Arc arc) {
+      int order = id.minus(arc.from()).compareTo(other.id.minus(arc.from()));
+      return order != 0
+          ? order > 0
+          : Arrays.compareUnsigned(key.getBytes(UTF_8), other.key.getBytes(UTF_8)) > 0;
+    }
+  }
 
   /** A record with its storage key. */
   record StoredRecord(Id id, String key, Bytes record) {

@@ -54,6 +54,14 @@ public record LedgerEpochs(List<Start> starts) {
     return last;
   }
 
+  /** Returns these epochs after the loss of all items after {@code last}. */
+  public LedgerEpochs endingAt(long last) {
+    return new LedgerEpochs(
+        starts.stream()
+            .map(each -> new Start(each.epoch(), Math.min(each.after(), last)))
+            .toList());
+  }
+
   /** Returns these epochs with one that starts after item {@code last}, if that epoch is newer. */
   public LedgerEpochs entering(int epoch, long last) {
     if (epoch <= current()) {

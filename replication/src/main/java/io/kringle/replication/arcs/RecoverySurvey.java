@@ -75,14 +75,16 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
   /** A sample from the part that a snapshot has filled says nothing about the rest. */
   private long countRecords() {
     Replica replica = group.replica;
-    Arc held =
-        replica
-            .cursor()
-            .map(key -> StorageKeys.of(key).id())
-            .filter(replica.range()::canSplit)
-            .map(end -> new Arc(replica.range().from(), end))
-            .orElse(replica.range());
-    return replica.node.storage.count(held);
+    Arc range = replica.range();
+    return replica
+        .cursor()
+        .map(key -> StorageKeys.of(key).id())
+        .filter(range::canSplit)
+        .map(end -> List.of(new Arc(range.from(), end), new Arc(end, range.to())))
+        .orElse(List.of(range))
+        .stream()
+        .mapToLong(replica.node.storage::count)
+        .sum();
   }
 
   /** Returns the surveyed state of a member's replica, including the local one. */

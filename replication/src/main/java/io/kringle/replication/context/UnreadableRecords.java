@@ -12,7 +12,8 @@ import java.util.Optional;
  * Remembers where a corrupt table has left gaps in this node's records. A key in a gap looks
  * absent, so a replica with a gap serves nothing until it has repaired it.
  *
- * <p>Invariant: a gap is forgotten only in the batch that replaces or removes its records.
+ * <p>Invariant: a gap is forgotten only in the batch that replaces or removes its records, or that
+ * begins a snapshot of them.
  */
 public final class UnreadableRecords {
   private final Codec codec;

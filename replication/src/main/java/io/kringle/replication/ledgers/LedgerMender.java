@@ -15,7 +15,8 @@ import java.util.Optional;
 
 /**
  * Shortens each append-only log (ledger) of an incomplete replica to its newest items without a
- * gap. A leader would take a gap for damage, which no other replica can repair.
+ * gap. A leader would take a gap for damage, which no other replica can repair. If the head counts
+ * later items than are left, the ledger ends earlier, as on a replica that was behind.
  */
 final class LedgerMender {
   private static final int CHUNK_BYTES = 1 << 20;
@@ -25,11 +26,11 @@ final class LedgerMender {
   private Id ledger = Id.ZERO;
   private LedgerHead head = LedgerHead.NONE;
 
-  /** The keys of the latest consecutive batches, their first item, and the item after them. */
+  /** The keys of the latest consecutive batches, their first item, and the last of them. */
   private final List<String> run = new ArrayList<>();
 
   private long first;
-  private long next;
+  private Optional<LedgerItems> newest = Optional.empty();
 
   /** According to the holds, whose row may be missing or of another age than the head. */
   private long heldFrom = LedgerHead.NOT_HELD;
@@ -58,37 +59,53 @@ final class LedgerMender {
     Stored value = RecordChecksum.open(codec, row.record()).orElse(null);
     if (value instanceof LedgerHead found) {
       head = found;
+    } else if (value instanceof LedgerItems items) {
+      visit(row.key(), items);
     } else if (value instanceof LedgerHead.Holds holds) {
       heldFrom = holds.heldFrom();
-    } else if (value instanceof LedgerItems.Receipt receipt && receipt.sequence() > head.last()) {
+      LedgerHead.Holds mended = holds.endingAt(last());
+      if (!mended.equals(holds)) {
+        batch.putRecord(ledger, row.key(), RecordChecksum.close(codec, mended));
+      }
+    } else if (value instanceof LedgerItems.Receipt receipt && receipt.sequence() > last()) {
       batch.removeRecord(ledger, row.key());
-    } else if (value instanceof LedgerItems items) {
-      if (items.first() < head.first() || items.last() > head.last()) {
-        batch.removeRecord(ledger, row.key());
-        return;
-      }
-      if (run.isEmpty() || items.first() != next) {
-        dropRun();
-        first = items.first();
-      }
-      run.add(row.key());
-      next = items.last() + 1;
     }
   }
 
-  private void finish() {
-    if (run.isEmpty() || next != head.last() + 1) {
+  private void visit(String key, LedgerItems items) {
+    long next = newest.map(before -> before.last() + 1).orElse(head.first());
+    if (items.first() < next || items.last() > head.last()) {
+      batch.removeRecord(ledger, key);
+      return;
+    }
+    if (run.isEmpty() || items.first() != next) {
       dropRun();
+      first = items.first();
+    }
+    run.add(key);
+    newest = Optional.of(items);
+  }
+
+  /** Returns the number of the last item, once all batches have been visited. */
+  private long last() {
+    return newest.map(LedgerItems::last).orElse(head.last());
+  }
+
+  private void finish() {
+    if (run.isEmpty()) {
       first = head.last() + 1;
     }
+    LedgerHead ended =
+        newest.filter(items -> items.last() < head.last()).map(head::endingWith).orElse(head);
     LedgerHead mended =
-        first == head.first() ? head : head.trimmed(head.index(), first, head.index());
-    mended = mended.holding(head.index(), Math.min(heldFrom, head.last() + 1));
+        first == head.first() ? ended : ended.trimmed(head.index(), first, head.index());
+    mended = mended.holding(head.index(), Math.min(heldFrom, last() + 1));
     if (!mended.equals(head)) {
       batch.putRecord(ledger, StorageKeys.ofLedger(ledger), RecordChecksum.close(codec, mended));
     }
     heldFrom = LedgerHead.NOT_HELD;
     run.clear();
+    newest = Optional.empty();
     head = LedgerHead.NONE;
   }
 

@@ -21,8 +21,8 @@ import java.util.List;
  * receive a snapshot. That is safe: it has made no promise there, as only the split would have
  * added it. The same holds for merges.
  *
- * <p>Invariant: the node keeps its records of the range until that snapshot begins. The news of a
- * split does not show that any member still has the other half.
+ * <p>Invariant: the node keeps its records of the range until that snapshot replaces them. The news
+ * of a split does not show that any member still has the other half.
  *
  * @param arc the arc's number
  * @param meta the metadata of the new replica
@@ -66,21 +66,43 @@ public record SkippedArc(long arc, ArcMeta meta) {
   }
 
   /**
-   * Adds to a batch that ends or narrows replicas: it stores their successors, and removes the
-   * records that no successor covers. Returns the successors as they are stored.
+   * Adds to a batch that ends replicas: it stores their successors, and removes the records that no
+   * successor covers. Returns the successors as they are stored.
    */
   public static List<SkippedArc> succeed(
       List<Replica> ended,
       List<SkippedArc> successors,
       ReplicationContext node,
       ArcStorage.Batch batch) {
-    for (Replica replica : ended) {
-      List<Arc> rest = List.of(replica.range());
-      for (SkippedArc successor : successors) {
-        rest = rest.stream().flatMap(part -> part.without(successor.range()).stream()).toList();
-      }
-      rest.forEach(part -> node.keyIndex.removeRecords(batch, part));
+    ended.forEach(replica -> removeUncovered(List.of(replica.range()), successors, node, batch));
+    return store(ended, successors, node, batch);
+  }
+
+  /** Does the same for a replica that continues with a range, after it has missed splits. */
+  public static List<SkippedArc> narrow(
+      Replica replica, Arc kept, List<PastSplit> splits, ArcStorage.Batch batch) {
+    List<SkippedArc> successors = of(replica, splits);
+    removeUncovered(replica.range().without(kept), successors, replica.node, batch);
+    return store(List.of(replica), successors, replica.node, batch);
+  }
+
+  private static void removeUncovered(
+      List<Arc> ranges,
+      List<SkippedArc> successors,
+      ReplicationContext node,
+      ArcStorage.Batch batch) {
+    List<Arc> rest = ranges;
+    for (SkippedArc successor : successors) {
+      rest = rest.stream().flatMap(part -> part.without(successor.range()).stream()).toList();
     }
+    rest.forEach(part -> node.keyIndex.removeRecords(batch, part));
+  }
+
+  private static List<SkippedArc> store(
+      List<Replica> ended,
+      List<SkippedArc> successors,
+      ReplicationContext node,
+      ArcStorage.Batch batch) {
     List<SkippedArc> stored = new ArrayList<>();
     for (SkippedArc successor : successors) {
       ArcMeta meta = successor.meta.installing() ? successor.inherit(ended, batch) : successor.meta;

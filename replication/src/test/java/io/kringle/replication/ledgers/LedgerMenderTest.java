@@ -24,8 +24,16 @@ final class LedgerMenderTest {
   private final ReplicaFixture here = new ReplicaFixture(ReplicaFixture.peer(1));
 
   @ParameterizedTest
-  @CsvSource({"3456, 3456", "356, 56", "345, ''", "'', ''", "1234567, 3456", "67, 6"})
-  void keepsTheItemsAfterTheLastGap(String stored, String kept) {
+  @CsvSource({
+    "3456, 3456, 6",
+    "356, 56, 6",
+    "345, 345, 5",
+    "35, 5, 5",
+    "'', '', 6",
+    "1234567, 3456, 6",
+    "67, 6, 6"
+  })
+  void keepsTheItemsAfterTheLastGap(String stored, String kept, long last) {
     ArcStorage storage = here.node.storage;
     ArcStorage.Batch rows = storage.batch();
     LedgerHead head = LedgerHead.NONE.appended(1, 0, 6, 6).trimmed(1, 3, 0);
@@ -62,7 +70,7 @@ final class LedgerMenderTest {
                 .map(item -> item.payload().toUtf8())
                 .collect(Collectors.joining()))
         .isEqualTo(kept);
-    assertThat(page.last()).isEqualTo(6);
+    assertThat(page.last()).isEqualTo(last);
     assertThat(here.disk.records()).isEqualTo(1 + kept.length());
   }
 }

@@ -2,8 +2,10 @@ package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.RecoveryConsent;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.Versioned;
@@ -20,6 +22,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A member that the log does not reach gets every record once, whatever comes between. */
@@ -115,6 +119,52 @@ final class TransferTest {
     for (int i = 0; i < RECORDS; i++) {
       assertThat(cluster.live().get(0).get("key " + i)).isEqualTo(Result.ok(expected));
     }
+  }
+
+  @Test
+  void recoveryInTheMiddleOfACopyKeepsTheOutdatedRecordsOfTheRest() {
+    grow(3, CONFIG);
+    Cluster.Node survivor = returnAfterTheLogWasCut(1);
+    runUntilSent(RECORDS / 3);
+    cluster.node(0).kill();
+    cluster.node(2).kill();
+    cluster.run(Duration.ofSeconds(2));
+
+    long planned = 0;
+    for (RaftGroup group : survivor.groups()) {
+      Result<Recovery> result = survivor.recover(group.replica.arc, RecoveryConsent.LOSE_RECORDS);
+      planned += ((Result.Ok<Recovery>) result).value().arc().records();
+    }
+
+    assertThat(planned).isEqualTo(RECORDS);
+    Stream<Result<Versioned>> found =
+        IntStream.range(0, RECORDS).mapToObj(i -> survivor.get("key " + i));
+    assertThat(found).containsOnly(stored(1, "v"), stored(2, "w"));
+  }
+
+  private static Result<Versioned> stored(long version, String value) {
+    return Result.ok(new Versioned(version, Optional.of(Bytes.utf8(value.repeat(BYTES)))));
+  }
+
+  @Test
+  void copyRemovesRecordsThatWereDeletedMeanwhile() {
+    grow(3, CONFIG.withTombstoneAge(Duration.ofSeconds(1)).withReplaceAfter(Duration.ofHours(1)));
+    for (int i = RECORDS; i < 5 * RECORDS; i++) {
+      assertThat(cluster.node(0).put("key " + i, "v".repeat(4 * BYTES)).isOk()).isTrue();
+    }
+    settle();
+    Cluster.Node away = cluster.node(1);
+    away.kill();
+    for (int i = 3; i < 5 * RECORDS; i++) {
+      assertThat(cluster.node(0).delete("key " + i).isOk()).isTrue();
+    }
+    assertThat(cluster.run(() -> cluster.node(0).disk.records() == 3, Duration.ofMinutes(30)))
+        .isTrue();
+
+    away.restart();
+    settle();
+
+    assertThat(away.disk.records()).isEqualTo(3);
   }
 
   /** How many records it takes where nothing comes between. */

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 final class ChunkWindow {
 
   private static final int MAX_IN_FLIGHT_BYTES = 1 << 20;
-  private static final int MAX_IN_FLIGHT = 16;
+  static final int MAX_IN_FLIGHT = 16;
 
   /** A round trip may exceed the shortest one by this much. */
   private static final long MAX_QUEUEING_NANOS = Duration.ofMillis(25).toNanos();

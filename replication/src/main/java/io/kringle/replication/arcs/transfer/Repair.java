@@ -19,9 +19,7 @@ import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -274,24 +272,12 @@ public final class Repair {
   private void removeOwn(Arc part, RepairMessage.RepairReply reply, ArcStorage.Batch batch) {
     node.storage
         .scanAll(part, repaired.map(StorageKeys::of), CHUNK_BYTES)
-        .takeWhile(own -> reply.isLast() || !isBehind(part, own, StorageKeys.of(lastKey(reply))))
+        .map(own -> new ArcStorage.RecordKey(own.id(), own.key()))
+        .takeWhile(own -> reply.isLast() || !own.follows(StorageKeys.of(lastKey(reply)), part))
         .forEach(own -> node.keyIndex.removeRecord(batch, own.id(), own.key()));
   }
 
   private static String lastKey(RepairMessage.RepairReply reply) {
     return reply.records().get(reply.records().size() - 1).key();
-  }
-
-  /** Compares in storage order: by id, clockwise, then by the bytes of the key. */
-  private static boolean isBehind(
-      Arc part, ArcStorage.StoredRecord record, ArcStorage.RecordKey other) {
-    int order = record.id().minus(part.from()).compareTo(other.id().minus(part.from()));
-    return order != 0
-        ? order > 0
-        : Arrays.compareUnsigned(utf8(record.key()), utf8(other.key())) > 0;
-  }
-
-  private static byte[] utf8(String key) {
-    return key.getBytes(StandardCharsets.UTF_8);
   }
 }

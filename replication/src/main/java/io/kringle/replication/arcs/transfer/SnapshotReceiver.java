@@ -10,7 +10,10 @@ import io.kringle.replication.raft.MessageDispatcher;
 import io.kringle.replication.raft.RecordConsistency;
 import io.kringle.replication.raft.Replica;
 import io.kringle.replication.raft.SkippedArc;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -25,19 +28,46 @@ import org.slf4j.Logger;
  * this replica after a restart, resumes from there.
  *
  * <p>Invariants: once an offer is accepted, and while installing, base = applied = the snapshot's
- * index, the log is empty, and the replica holds all records of its range up to the cursor and none
- * after it.
- *
- * @param setAside removes the replica and keeps its data, so that a later offer creates a new one
+ * index, the log is empty, and the replica holds the snapshot's records up to the cursor. After the
+ * cursor it keeps those that it had, which are all that is left if the other replicas are lost.
  */
-public record SnapshotReceiver(
-    Replica replica,
-    Follower follower,
-    LogApplier applier,
-    RecordConsistency consistency,
-    Repair repair,
-    Runnable setAside) {
+public final class SnapshotReceiver {
   private static final Logger LOG = Logs.get(SnapshotReceiver.class);
+
+  private final Replica replica;
+  private final Follower follower;
+  private final LogApplier applier;
+  private final RecordConsistency consistency;
+  private final Repair repair;
+  private final Runnable setAside;
+
+  /** The chunks that wait until the records that they replace are listed. */
+  private final Deque<Received> waiting = new ArrayDeque<>();
+
+  private OutdatedRecords outdated;
+
+  private record Received(Peer from, SnapshotMessage.Chunk chunk) {}
+
+  /**
+   * Creates the receiver of a replica.
+   *
+   * @param setAside removes the replica and keeps its data, so that a later offer creates a new one
+   */
+  public SnapshotReceiver(
+      Replica replica,
+      Follower follower,
+      LogApplier applier,
+      RecordConsistency consistency,
+      Repair repair,
+      Runnable setAside) {
+    this.replica = replica;
+    this.follower = follower;
+    this.applier = applier;
+    this.consistency = consistency;
+    this.repair = repair;
+    this.setAside = setAside;
+    this.outdated = new OutdatedRecords(replica);
+  }
 
   public void listen(MessageDispatcher inbox) {
     inbox.on(SnapshotMessage.InstallSnapshot.class, this::offered);
@@ -71,18 +101,37 @@ public record SnapshotReceiver(
   }
 
   private void received(Peer from, SnapshotMessage.Chunk chunk) {
-    if (!follower.acceptsLeader(from, chunk)) {
-      return;
+    if (follower.acceptsLeader(from, chunk) && waiting.size() < ChunkWindow.MAX_IN_FLIGHT) {
+      waiting.add(new Received(from, chunk));
+      storeWaiting();
     }
-    boolean isNext =
-        replica.isInstalling()
-            && isInstallingAt(chunk.index(), chunk.indexTerm())
-            && chunk.after().equals(replica.cursor())
-            && (chunk.last() || !chunk.records().isEmpty());
-    replica.whenSaved(() -> reply(from, chunk.index(), chunk.indexTerm()));
-    if (isNext && replica.node.acceptsBulkWrites() && isIntact(chunk)) {
-      store(chunk);
+  }
+
+  private void storeWaiting() {
+    while (!waiting.isEmpty() && !outdated.isReading() && replica.isAlive()) {
+      Received next = waiting.getFirst();
+      SnapshotMessage.Chunk chunk = next.chunk();
+      boolean isAccepted = isNext(chunk) && replica.node.acceptsBulkWrites() && isIntact(chunk);
+      if (isAccepted && !outdated.isListedThrough(chunk)) {
+        ArcStorage.Batch batch = replica.node.storage.batch();
+        outdated.removeDeleted(chunk, batch);
+        outdated.listMore(this::storeWaiting);
+        replica.write(batch);
+        return;
+      }
+      waiting.remove();
+      replica.whenSaved(() -> reply(next.from(), chunk.index(), chunk.indexTerm()));
+      if (isAccepted) {
+        store(chunk);
+      }
     }
+  }
+
+  private boolean isNext(SnapshotMessage.Chunk chunk) {
+    return replica.isInstalling()
+        && isInstallingAt(chunk.index(), chunk.indexTerm())
+        && chunk.after().equals(replica.cursor())
+        && (chunk.last() || !chunk.records().isEmpty());
   }
 
   private boolean isInstallingAt(long index, long indexTerm) {
@@ -100,7 +149,7 @@ public record SnapshotReceiver(
   }
 
   /**
-   * Clears the replica, which neither campaigns nor appends until the snapshot is installed.
+   * Ends the replica's log. It neither campaigns nor appends until the snapshot is installed.
    * Applying known splits may first remove the replica; the sender then starts over. An offer that
    * overlaps other local replicas is a late one from before a split, and is ignored.
    */
@@ -116,12 +165,15 @@ public record SnapshotReceiver(
       return;
     }
     ArcStorage.Batch batch = replica.node.storage.batch();
-    List<SkippedArc> missed =
-        SkippedArc.succeed(
-            List.of(replica), SkippedArc.of(replica, offer.splits()), replica.node, batch);
-    replica.node.keyIndex.removeRecords(batch, offer.configuration().arc());
+    Arc range = offer.configuration().arc();
+    List<SkippedArc> missed = SkippedArc.narrow(replica, range, offer.splits(), batch);
+    replica.writeUnapplied(range, batch);
+    replica.node.unreadable.clear(range, batch);
     replica.node.world.report(replica.event("snapshot-installing").with(from));
     replica.reset(offer);
+    waiting.clear();
+    outdated.cancel();
+    outdated = new OutdatedRecords(replica);
     consistency.lost();
     repair.end();
     replica.write(batch);
@@ -132,6 +184,8 @@ public record SnapshotReceiver(
 
   private void store(SnapshotMessage.Chunk chunk) {
     ArcStorage.Batch batch = replica.node.storage.batch();
+    outdated.removeDeleted(chunk, batch);
+    outdated.replacedBy(chunk);
     replica.node.keyIndex.putRecords(batch, chunk.records());
     replica.copiedAt(chunk.applied());
     if (chunk.last()) {

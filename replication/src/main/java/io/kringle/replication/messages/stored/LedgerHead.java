@@ -74,6 +74,21 @@ public record LedgerHead(
         deleted);
   }
 
+  /** Returns the head after the loss of all items after a batch. */
+  public LedgerHead endingWith(LedgerItems newest) {
+    long end = newest.last();
+    return new LedgerHead(
+        index,
+        first,
+        end,
+        newest.begin() + newest.size(),
+        forgotten,
+        retention,
+        epochs.endingAt(end),
+        heldFrom,
+        Math.min(deleted, end));
+  }
+
   /** Returns the head with another retention, and with the items before a number deleted. */
   public LedgerHead keeping(long entry, Retention other, long before) {
     long gone = Math.max(deleted, Math.min(before - 1, last));
@@ -189,6 +204,18 @@ public record LedgerHead(
                   || (hold.isReleased() && hold.time() < keptSince));
       next.add(changed);
       return new Holds(index, ledger, next);
+    }
+
+    /** Returns the holds after the loss of all items after {@code last}. */
+    public Holds endingAt(long last) {
+      return new Holds(
+          index,
+          ledger,
+          holds.stream()
+              .map(
+                  it ->
+                      new Hold(it.holder(), it.generation(), Math.min(it.after(), last), it.time()))
+              .toList());
     }
 
     /** Returns a copy for a restore. No request to the original ring can reach the restored one. */
