@@ -91,7 +91,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <root.dir>${maven.multiModuleProjectDirectory}</root.dir>
 
-    <!-- What the software runs on: docs/dependencies.md says why each is here. -->
+    <!-- What the software runs on: docs/reference/dependencies.md says why each is here. -->
     <akka.version>2.8.5</akka.version>
     <config.version>1.4.2</config.version>
     <grpc.version>1.85.1</grpc.version>
@@ -764,7 +764,7 @@
                 <dependencyConvergence/>
                 <banDuplicatePomDependencyVersions/>
                 <bannedDependencies>
-                  <message>Akka above 2.8.5 is still under the BUSL: see docs/dependencies.md.</message>
+                  <message>Akka above 2.8.5 is still under the BUSL: see docs/reference/dependencies.md.</message>
                   <excludes>
                     <exclude>com.typesafe.akka:*:(2.8.5,)</exclude>
                   </excludes>

@@ -32,7 +32,7 @@ with ring.topic("sums").subscribe() as sums:
 def extract(folder):
     """Writes each example to a file, and returns the files."""
     files = []
-    for document in [ROOT / "README.md", *ROOT.glob("docs/*.md"), *ROOT.glob("clients/*/README.md")]:
+    for document in [ROOT / "README.md", *ROOT.glob("docs/**/*.md"), *ROOT.glob("clients/*/README.md")]:
         for language, code in re.findall(r"(?ms)^```(python|ts)\n(.*?)^```", document.read_text(encoding="utf-8")):
             files.append(folder / f"{document.stem}_{len(files)}.{'py' if language == 'python' else 'mts'}")
             files[-1].write_text(code, encoding="utf-8")

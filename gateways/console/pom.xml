@@ -48,7 +48,7 @@
       </resource>
       <!-- The console explains findings without access to a site. -->
       <resource>
-        <directory>../../docs</directory>
+        <directory>../../docs/reference</directory>
         <targetPath>META-INF/kringle/console</targetPath>
         <includes>
           <include>troubleshooting.md</include>

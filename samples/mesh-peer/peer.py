@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """A peer of the flooding mesh: prints each flood once, and floods each line of its input.
 
-Usage: peer.py HOST:PORT [NEIGHBOUR...]. docs/gateways.md shows how to generate the stubs.
+Usage: peer.py HOST:PORT [NEIGHBOUR...]. docs/guides/gateways.md shows how to generate the stubs.
 """
 import sys
 import threading

@@ -1,11 +1,11 @@
-"""Runs the commands of docs/install.md, as an operator does in one shell."""
+"""Runs the commands of docs/guides/install.md, as an operator does in one shell."""
 import re
 import subprocess
 from pathlib import Path
 
 from ring import check
 
-GUIDE = Path(__file__).resolve().parent.parent.parent / 'docs/install.md'
+GUIDE = Path(__file__).resolve().parent.parent.parent / 'docs/guides/install.md'
 
 
 class Guide:

@@ -1,4 +1,4 @@
-"""Checks what docs/nat.md promises, on real processes with certificates.
+"""Checks what docs/guides/nat.md promises, on real processes with certificates.
 
 Wrong behaviour raises Failure. A missed time is only reported, because it may be the fault of a busy machine.
 """

@@ -55,7 +55,7 @@
       <artifactId>hazelcast</artifactId>
       <version>5.7.0</version>
     </dependency>
-    <!-- The version of Kringle's own Akka. Later ones have another licence: see docs/dependencies.md. -->
+    <!-- The version of Kringle's own Akka. Later ones have another licence: see docs/reference/dependencies.md. -->
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-cluster-sharding-typed_2.13</artifactId>

@@ -7,8 +7,8 @@ import java.util.Optional;
 /**
  * The kinds of problems that a health report ({@link Health}, {@link RingHealth}) lists. Each line
  * ends with the code of its kind in brackets, such as {@code [node-down]}. The code is stable, and
- * the rest of the line is not. The guide {@code docs/troubleshooting.md} has a section for each
- * code.
+ * the rest of the line is not. The guide {@code docs/reference/troubleshooting.md} has a section
+ * for each code.
  *
  * <p>Later versions may add constants.
  */

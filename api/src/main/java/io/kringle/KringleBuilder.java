@@ -249,7 +249,7 @@ public interface KringleBuilder {
    * Observes each operation and each call of a handler in a registry of the application. With
    * Micrometer Tracing, they become spans by OpenTelemetry's conventions, and their context travels
    * in the {@link Headers}, also through nodes without a registry. Keys and values are not
-   * recorded. {@code docs/tracing.md} has an example.
+   * recorded. {@code docs/guides/tracing.md} has an example.
    *
    * <p>An operation's observation starts on the calling thread and stops on a callback thread. The
    * registry's handlers should not block: they run on the event loop for a handler that does.

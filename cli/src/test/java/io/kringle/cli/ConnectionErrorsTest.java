@@ -202,7 +202,8 @@ class ConnectionErrorsTest {
 
   @Test
   void everyExplanationHasASectionInTheGuide() throws IOException, IllegalAccessException {
-    List<String> guide = Files.readAllLines(Checkout.root().resolve("docs/troubleshooting.md"));
+    List<String> guide =
+        Files.readAllLines(Checkout.root().resolve("docs/reference/troubleshooting.md"));
     for (Field text : ConnectionFailures.class.getFields()) {
       assertThat(guide).contains("### " + text.get(null).toString().replaceAll(":.*", ""));
     }

@@ -32,8 +32,8 @@ import picocli.CommandLine;
 @Tag("integration")
 class ReadmeTest {
   private static final Path ROOT = root();
-  private static final String GETTING_STARTED = "docs/getting-started.md";
-  private static final String OPERATIONS = "docs/operations.md";
+  private static final String GETTING_STARTED = "docs/guides/getting-started.md";
+  private static final String OPERATIONS = "docs/guides/operations.md";
 
   /** A word as a shell reads it: quoted, or without blanks. */
   private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
@@ -161,7 +161,7 @@ class ReadmeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {GETTING_STARTED, "docs/reference.md"})
+  @ValueSource(strings = {GETTING_STARTED, "docs/reference/commands.md"})
   void everyCommandIsInTheDocuments(String document) throws IOException {
     String text = Files.readString(ROOT.resolve(document));
     PrintWriter ignored = new PrintWriter(new StringWriter());
@@ -196,7 +196,7 @@ class ReadmeTest {
   /** What they do is shown by {@code TaskCommandTest} and {@code QueueCommandTest}. */
   @Test
   void taskExamplesUseExistingOptions() throws IOException {
-    assertThat(code("docs/tasks.md", "From a shell").stream().map(ReadmeTest::words))
+    assertThat(code("docs/guides/tasks.md", "From a shell").stream().map(ReadmeTest::words))
         .extracting(ReadmeTest::parsed)
         .containsExactly("task", "task", "task", "task", "schedule", "queue");
   }
@@ -204,7 +204,7 @@ class ReadmeTest {
   /** What they do is shown by {@code ServeCommandTest}. */
   @Test
   void serviceExamplesUseExistingOptions() throws IOException {
-    assertThat(code("docs/services.md", "In any language").stream().map(ReadmeTest::words))
+    assertThat(code("docs/guides/services.md", "In any language").stream().map(ReadmeTest::words))
         .extracting(ReadmeTest::parsed)
         .containsExactly("serve", "call");
   }
@@ -219,7 +219,7 @@ class ReadmeTest {
     }
     has.removeAll(List.of("builder", "close", "toString"));
     Set<String> listed = new TreeSet<>();
-    for (String line : Files.readAllLines(ROOT.resolve("docs/testing.md"))) {
+    for (String line : Files.readAllLines(ROOT.resolve("docs/guides/testing.md"))) {
       if (line.startsWith("| `")) {
         String methods = line.substring(0, line.indexOf('|', 1));
         METHOD.matcher(methods).results().forEach(found -> listed.add(found.group(1)));

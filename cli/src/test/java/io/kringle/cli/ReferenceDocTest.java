@@ -21,11 +21,11 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * {@code docs/reference.md} has every option of every command. The table of the simulations' is
- * that of their help: {@code -Dkringle.golden=write} writes it anew.
+ * {@code docs/reference/commands.md} has every option of every command. The table of the
+ * simulations' is that of their help: {@code -Dkringle.golden=write} writes it anew.
  */
 class ReferenceDocTest {
-  private static final Path DOCUMENT = Checkout.root().resolve("docs/reference.md");
+  private static final Path DOCUMENT = Checkout.root().resolve("docs/reference/commands.md");
 
   /** Of most commands; the document explains them once. */
   private static final Set<String> COMMON =

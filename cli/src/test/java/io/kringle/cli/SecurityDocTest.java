@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code docs/security.md} tells people to type does what it says. */
+/** What {@code docs/guides/security.md} tells people to type does what it says. */
 @Tag("long")
 class SecurityDocTest {
-  private static final Path DOCUMENT = Checkout.root().resolve("docs/security.md");
+  private static final Path DOCUMENT = Checkout.root().resolve("docs/guides/security.md");
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   /** Stands for the directory in which the commands are typed. */

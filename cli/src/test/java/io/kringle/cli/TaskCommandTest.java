@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Workers in other processes: a shell command, and the program of {@code docs/tasks.md}. */
+/** Workers in other processes: a shell command, and the program of {@code docs/guides/tasks.md}. */
 @Tag("long")
 class TaskCommandTest {
   private static Kringle node;

@@ -32,7 +32,7 @@ class ThreeMachinesDocTest {
   @TempDir Path directory;
 
   private static List<String> documentedCommands() throws IOException {
-    return Files.readAllLines(Checkout.root().resolve("docs/getting-started.md")).stream()
+    return Files.readAllLines(Checkout.root().resolve("docs/guides/getting-started.md")).stream()
         .dropWhile(line -> !line.equals("## A ring on three machines"))
         .dropWhile(line -> !line.equals("```bash"))
         .skip(1)

@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples of docs/leases.md on a real node. */
+/** Runs the examples of docs/guides/leases.md on a real node. */
 @Tag("integration")
 class LeaseGuideTest {
 

@@ -11,7 +11,7 @@ import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Runs the fencing example of docs/leases.md. */
+/** Runs the fencing example of docs/guides/leases.md. */
 class PausedHolderTest {
 
   @Test

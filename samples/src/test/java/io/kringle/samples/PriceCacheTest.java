@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples of docs/caches.md. */
+/** Runs the examples of docs/guides/caches.md. */
 class PriceCacheTest {
 
   private final CountingDatabase database = new CountingDatabase();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the example of docs/tracing.md with the OpenTelemetry SDK. */
+/** Runs the example of docs/guides/tracing.md with the OpenTelemetry SDK. */
 @Tag("long")
 class TracedOrdersTest {
   private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
@@ -112,7 +112,7 @@ class TracedOrdersTest {
           processes.stream().filter(JvmNode::isAlive).findFirst().orElseThrow().listen(),
           file.toString());
 
-      String guide = Files.readString(Path.of("../docs/tracing.md"));
+      String guide = Files.readString(Path.of("../docs/guides/tracing.md"));
       String expected = guide.split("```text\n", -1)[1].split("```", -1)[0];
       Await.await()
           .untilAsserted(() -> assertThat(draw(inTrace(file), BROWSER, "")).isEqualTo(expected));

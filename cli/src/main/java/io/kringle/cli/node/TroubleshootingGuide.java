@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Points the user to the section of the installed troubleshooting guide for a problem. */
 final class TroubleshootingGuide {
-  private static final String NAME = "docs/troubleshooting.md";
+  private static final String NAME = "docs/reference/troubleshooting.md";
 
   /** The jars lie in {@code lib/} of the archive, or in {@code cli/target/} of a checkout. */
   private static final int MAX_DEPTH = 4;

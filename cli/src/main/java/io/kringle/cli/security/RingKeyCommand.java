@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Manage the ring key, and admit nodes with it.",
       "The ring key is the private key that signs the certificates with which nodes join a ring.",
-      "An operator keeps the ring key; no node needs it. See docs/security.md."
+      "An operator keeps the ring key; no node needs it. See docs/guides/security.md."
     },
     subcommands = {
       RingKeyCommand.Create.class,

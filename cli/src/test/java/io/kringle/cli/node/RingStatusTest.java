@@ -98,7 +98,7 @@ class RingStatusTest {
               lines ->
                   assertThat(lines).isNotEmpty().allMatch(line -> Finding.of(line).isPresent()));
       assertThat(StatusCommand.format(status))
-          .containsPattern("(?m)^help: .*docs/troubleshooting.md#node-down$")
+          .containsPattern("(?m)^help: .*docs/reference/troubleshooting.md#node-down$")
           .containsOnlyOnce("#arc-degraded");
       assertThat(new String(HttpJson.write(status), StandardCharsets.UTF_8))
           .containsPattern("\"help\".*\"node-down\" ?: ?\"[^\"]*troubleshooting.md#node-down\"");
@@ -108,8 +108,8 @@ class RingStatusTest {
   @Test
   void theGuideIsFoundBesideTheJarsOfAnArchive(@TempDir Path home) throws IOException {
     Path jar = home.resolve("opt/kringle/lib/kringle-cli.jar");
-    Path guide = home.resolve("opt/kringle/docs/troubleshooting.md");
-    assertThat(TroubleshootingGuide.find(jar)).isEqualTo("docs/troubleshooting.md");
+    Path guide = home.resolve("opt/kringle/docs/reference/troubleshooting.md");
+    assertThat(TroubleshootingGuide.find(jar)).isEqualTo("docs/reference/troubleshooting.md");
 
     Files.createDirectories(guide.getParent());
     Files.createFile(guide);

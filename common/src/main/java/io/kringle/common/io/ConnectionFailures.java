@@ -19,7 +19,7 @@ import javax.net.ssl.SSLException;
 
 /**
  * Explains why a connection has failed: the cause, and then the way out. Each text has a section in
- * docs/troubleshooting.md, whose heading is the part before the colon.
+ * docs/reference/troubleshooting.md, whose heading is the part before the colon.
  *
  * <p>The JDK and Netty report one cause with different exceptions, often without a message, and
  * tell some causes apart only by their messages.

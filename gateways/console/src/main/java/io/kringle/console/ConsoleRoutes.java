@@ -35,7 +35,7 @@ public final class ConsoleRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
-        get("getConsole", "/", MONITOR, "returns the [web console](console.md)")
+        get("getConsole", "/", MONITOR, "returns the [web console](../guides/console.md)")
             .anonymous()
             .statuses(200, 304, 404)
             .headers(text("If-None-Match"))

@@ -11,7 +11,8 @@ function inline(part) {
   if (part.startsWith('`')) return html`<code>${part.slice(1, -1)}</code>`;
   const [, text, target] = /^\[(.+)\]\((.+)\)$/.exec(part) ?? [];
   if (!text) return part;
-  return target.startsWith('#') ? text : html`${text} <span class="muted">(docs/${target})</span>`;
+  const path = target.startsWith('../') ? target.slice(3) : `reference/${target}`;
+  return target.startsWith('#') ? text : html`${text} <span class="muted">(docs/${path})</span>`;
 }
 
 async function readSection(code) {

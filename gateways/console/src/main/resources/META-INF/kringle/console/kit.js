@@ -1,4 +1,4 @@
-// Everything that a page may import. docs/how-to-add.md describes how to write a page.
+// Everything that a page may import. docs/internals/how-to-add.md describes how to write a page.
 
 export { html, useEffect, useMemo, useRef, useState } from './lib/preact.js';
 export { ApiError, can, canUseNames, events, get, path, request, session } from './api.js';

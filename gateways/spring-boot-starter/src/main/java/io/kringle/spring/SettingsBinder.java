@@ -155,7 +155,8 @@ final class SettingsBinder {
     } else {
       ConfigurationProperty property = source.getConfigurationProperty(name);
       Object value = property == null ? null : property.getValue();
-      String reason = "Kringle has no such setting; " + hint.orElse("see docs/configuration.md");
+      String reason =
+          "Kringle has no such setting; " + hint.orElse("see docs/reference/configuration.md");
       if (NodeSettings.containsSecret(String.valueOf(value))) {
         // Spring reports the other exception with the value, which it looks up itself.
         throw new IllegalArgumentException("Property " + name + " is invalid: " + reason);

@@ -73,7 +73,7 @@ public final class WebRtcRoutes implements RouteProvider {
                 "openSignalling",
                 "/v1/webrtc/events",
                 PUBLISH,
-                "opens a session of [WebRTC signalling](gateways.md#webrtc-signalling)")
+                "opens a session of [WebRTC signalling](../guides/gateways.md#webrtc-signalling)")
             .scope(Scope.HANDLER)
             .statuses(200, 404)
             .events(

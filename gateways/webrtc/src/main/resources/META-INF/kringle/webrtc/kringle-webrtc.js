@@ -1,4 +1,4 @@
-// Opens WebRTC data channels between browsers, with a Kringle ring for signalling. See docs/gateways.md.
+// Opens WebRTC data channels between browsers, with a Kringle ring for signalling. See docs/guides/gateways.md.
 const ECDSA = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const MAX_PENDING_CALLS = 32;
 const SILENCE_MS = 45_000; // A node confirms a registration every 20 s.

@@ -23,7 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rules of {@code docs/handlers.md}, for each kind of work and each place of a handler. */
+/**
+ * The rules of {@code docs/guides/handlers.md}, for each kind of work and each place of a handler.
+ */
 @Tag("long")
 final class HandlerContractTest {
   private static final Limits LONG = new Limits(Duration.ofSeconds(60), 16);

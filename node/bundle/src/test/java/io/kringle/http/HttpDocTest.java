@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@code docs/http.md} has the rows of {@link RouteTable}. {@code -Dkringle.golden=write} writes
- * them anew.
+ * {@code docs/reference/http.md} has the rows of {@link RouteTable}. {@code -Dkringle.golden=write}
+ * writes them anew.
  */
 class HttpDocTest {
-  private static final Path DOCUMENT = Checkout.root().resolve("docs/http.md");
+  private static final Path DOCUMENT = Checkout.root().resolve("docs/reference/http.md");
 
   private static List<String> expected() {
     List<String> rows =

@@ -15,7 +15,8 @@ import java.util.function.Function;
 /**
  * Lets a feature keep its state in Raft-replicated sorted maps (collections), and change it by
  * requests that run at the leader. The leader of a collection builds a {@link ServiceState} from
- * the items, and passes typed requests to its handlers. {@code docs/how-to-add.md} has an example.
+ * the items, and passes typed requests to its handlers. {@code docs/internals/how-to-add.md} has an
+ * example.
  *
  * <p>The service owns retries, deduplication, long polls and the eviction of states. An exception
  * or an {@link Error} in any use of a state <em>suspends</em> that one collection: its requests are

@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /**
  * Defines entities as ordinary behaviors of Akka Typed, for {@link
- * io.kringle.KringleEntities#register}. {@code docs/entities.md} has an example.
+ * io.kringle.KringleEntities#register}. {@code docs/guides/entities.md} has an example.
  *
  * <p>The first command to a key starts an actor on the member that owns the key. The actor is
  * stopped, and loses its state, when it is idle, when its key moves, or when too many are active.

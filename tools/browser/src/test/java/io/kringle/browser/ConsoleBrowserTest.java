@@ -316,7 +316,7 @@ final class ConsoleBrowserTest extends ConsoleFixture {
 
     assertThat(page.locator(".figures dd")).hasText("42");
     Path root = Path.of(System.getProperty("kringle.root"));
-    assertThat(root.resolve("docs/how-to-add.md"))
+    assertThat(root.resolve("docs/internals/how-to-add.md"))
         .content()
         .contains(
             Files.readString(

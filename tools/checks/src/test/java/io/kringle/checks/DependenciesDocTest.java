@@ -20,7 +20,10 @@ import org.w3c.dom.Node;
 import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
-/** docs/dependencies.md names what the poms use, in the version that they use, and nothing else. */
+/**
+ * docs/reference/dependencies.md names what the poms use, in the version that they use, and nothing
+ * else.
+ */
 final class DependenciesDocTest {
   /** A row of a table: the artifact in backquotes, its version, and at least two more cells. */
   private static final Pattern ROW =
@@ -36,7 +39,7 @@ final class DependenciesDocTest {
   @BeforeAll
   static void readBoth() throws IOException, ParserConfigurationException, SAXException {
     Path root = Checkout.root();
-    for (String line : Files.readAllLines(root.resolve("docs/dependencies.md"))) {
+    for (String line : Files.readAllLines(root.resolve("docs/reference/dependencies.md"))) {
       Matcher row = ROW.matcher(line);
       if (row.matches()) {
         documented.add(row.group(1) + " " + row.group(2));

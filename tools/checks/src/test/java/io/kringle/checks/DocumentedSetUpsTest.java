@@ -72,8 +72,8 @@ final class DocumentedSetUpsTest {
     assertThat(remote)
         .map(text -> text.substring(0, text.indexOf(':')))
         .contains(
-            "docs/getting-started.md",
-            "docs/security.md",
+            "docs/guides/getting-started.md",
+            "docs/guides/security.md",
             "tools/dist/src/main/dist/deploy/kubernetes.yaml",
             "tools/dist/src/main/dist/deploy/examples/embedded.yaml");
     assertThat(

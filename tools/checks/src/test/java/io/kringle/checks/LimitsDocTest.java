@@ -39,7 +39,7 @@ final class LimitsDocTest {
       String name = file.getFileName().toString().replace(".java", "");
       SOURCES.merge(name, Files.readString(file), String::concat);
     }
-    for (String line : Files.readAllLines(root.resolve("docs/limits.md"))) {
+    for (String line : Files.readAllLines(root.resolve("docs/reference/limits.md"))) {
       String[] cells = line.split(" ?\\| ?", -1);
       if (cells.length == 6 && cells[4].startsWith("`")) {
         ROWS.add(new Row(cells[1], cells[2], cells[3], cells[4]));
@@ -56,7 +56,7 @@ final class LimitsDocTest {
   @Test
   void everyRuleIsExplainedAndUsed() throws IOException {
     List<String> explained =
-        Files.readAllLines(Checkout.root().resolve("docs/limits.md")).stream()
+        Files.readAllLines(Checkout.root().resolve("docs/reference/limits.md")).stream()
             .map(line -> line.split(" ?\\| ?", -1))
             .filter(cells -> cells.length == 4 && !cells[1].matches("share|-+"))
             .map(cells -> cells[1])
@@ -75,7 +75,7 @@ final class LimitsDocTest {
           .containsExactly(share.percent() + " % of the heap");
     }
     int sum = Arrays.stream(HeapShares.values()).mapToInt(HeapShares::percent).sum();
-    assertThat(Files.readString(Checkout.root().resolve("docs/limits.md")))
+    assertThat(Files.readString(Checkout.root().resolve("docs/reference/limits.md")))
         .contains("add up to " + sum + " %");
   }
 

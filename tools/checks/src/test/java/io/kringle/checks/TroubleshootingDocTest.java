@@ -24,7 +24,7 @@ final class TroubleshootingDocTest {
 
   /** Returns the text below a heading of the second level. */
   private static String chapter(String title) throws IOException {
-    String guide = Files.readString(Checkout.root().resolve("docs/troubleshooting.md"));
+    String guide = Files.readString(Checkout.root().resolve("docs/reference/troubleshooting.md"));
     return Stream.of(guide.split("(?m)^## ", -1))
         .filter(chapter -> chapter.startsWith(title + "\n"))
         .findFirst()

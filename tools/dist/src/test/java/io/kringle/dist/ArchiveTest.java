@@ -147,7 +147,7 @@ final class ArchiveTest {
     assertThat(targets)
         .contains(
             home.resolve("README.md"),
-            home.resolve("docs/getting-started.md"),
+            home.resolve("docs/guides/getting-started.md"),
             home.resolve("conf/reference/tasks.conf"),
             home.resolve("deploy/chart/values.yaml"));
     assertThat(targets).filteredOn(target -> !Files.exists(target)).isEmpty();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Rings with nodes that prove their identity, set up as docs/security.md says.
+ * Rings with nodes that prove their identity, set up as docs/guides/security.md says.
  *
  * <p>{@code -Dsecured.nodes=5} moves a ring of five node by node, which takes a minute and a half.
  */
@@ -55,7 +55,7 @@ final class SecuredRingTest {
     while (!Files.exists(root.resolve("docs"))) {
       root = root.getParent();
     }
-    List<String> lines = Files.readAllLines(root.resolve("docs/security.md"));
+    List<String> lines = Files.readAllLines(root.resolve("docs/guides/security.md"));
     List<String> below = lines.subList(lines.indexOf(heading), lines.size());
     int begin = below.indexOf("```bash") + 1;
     return below.subList(begin, begin + below.subList(begin, below.size()).indexOf("```"));

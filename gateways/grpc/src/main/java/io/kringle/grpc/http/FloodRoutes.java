@@ -35,7 +35,7 @@ public final class FloodRoutes implements RouteProvider {
                 "flood",
                 FloodPaths.FLOOD,
                 PUBLISH,
-                "sends a text to every peer of the [mesh](gateways.md)")
+                "sends a text to every peer of the [mesh](../guides/gateways.md)")
             .parameters(duration("ttl"))
             .statuses(200, 413, 415)
             .accepts(Body.TEXT)

@@ -52,7 +52,7 @@ public final class BackupRoutes implements RouteProvider {
                 "readBackupPage",
                 AdminPaths.BACKUP,
                 ADMIN,
-                "returns the next page of a [backup](backup.md#over-http)")
+                "returns the next page of a [backup](../guides/backup.md#over-http)")
             .parameters(flag("partial"), flag("caches"), text("setAside"))
             .longRunning()
             .statuses(200, 413, 415)
@@ -63,7 +63,8 @@ public final class BackupRoutes implements RouteProvider {
                 "discardSetAside",
                 AdminPaths.SET_ASIDE,
                 ADMIN,
-                "deletes a replica that this node has [set aside](operations.md#lost-range)")
+                "deletes a replica that this node has [set"
+                    + " aside](../guides/operations.md#lost-range)")
             .statuses(204)
             .to((request, number) -> noContent(service(request).discardSetAside(number))),
         post(

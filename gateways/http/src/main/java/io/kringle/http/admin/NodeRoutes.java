@@ -85,7 +85,7 @@ public final class NodeRoutes implements RouteProvider {
                 "listSlowOperations",
                 AdminPaths.SLOW,
                 ADMIN,
-                "lists the [slowest](tracing.md#slow-operations) recent operations")
+                "lists the [slowest](../guides/tracing.md#slow-operations) recent operations")
             .returns(SlowOperations.class)
             .to(request -> ok(request.after(request.node().members().slowOperations()))),
         get(
@@ -152,7 +152,7 @@ public final class NodeRoutes implements RouteProvider {
                 "deleteCollection",
                 AdminPaths.COLLECTION,
                 ADMIN,
-                "deletes a [suspended collection](operations.md#suspended-collection)")
+                "deletes a [suspended collection](../guides/operations.md#suspended-collection)")
             .longRunning()
             .statuses(204, 404)
             .to((request, id) -> noContent(request.node().deleteCollection(id))),

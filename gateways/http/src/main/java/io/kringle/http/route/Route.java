@@ -10,7 +10,8 @@ import java.util.function.Function;
 
 /**
  * An HTTP endpoint: maps a method and a path to a handler. Dispatch, access control, parameter
- * checks, the OpenAPI document and the table in {@code docs/http.md} all derive from the routes.
+ * checks, the OpenAPI document and the table in {@code docs/reference/http.md} all derive from the
+ * routes.
  *
  * @param id the {@code operationId}, after which generated clients name their method
  * @param description one line of Markdown

@@ -19,12 +19,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * The table in {@code docs/configuration.md} lists the settings of {@code reference.conf}, each
- * with its default and its variable, and so does the metadata of the Spring Boot starter. {@code
- * -Dkringle.golden=write} regenerates both.
+ * The table in {@code docs/reference/configuration.md} lists the settings of {@code
+ * reference.conf}, each with its default and its variable, and so does the metadata of the Spring
+ * Boot starter. {@code -Dkringle.golden=write} regenerates both.
  */
 class ConfigurationDocTest {
-  private static final Path DOCUMENT = Checkout.root().resolve("docs/configuration.md");
+  private static final Path DOCUMENT = Checkout.root().resolve("docs/reference/configuration.md");
 
   private static List<String> expected() {
     KnownSettings known = KnownSettings.read();

@@ -51,7 +51,8 @@ final class SharedSettingsTest {
         .isSubsetOf(SharedSettings.NAMES);
     assertThat(new SharedSettings(List.of()).values()).containsOnlyKeys(SharedSettings.NAMES);
     assertThat(
-            Files.readString(Checkout.root().resolve("docs/configuration.md")).replace('\n', ' '))
+            Files.readString(Checkout.root().resolve("docs/reference/configuration.md"))
+                .replace('\n', ' '))
         .contains("`" + String.join("`, `", SharedSettings.NAMES) + "`.");
   }
 

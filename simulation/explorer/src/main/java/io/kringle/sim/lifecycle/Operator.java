@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Simulates an administrator who follows the operations guide, {@code docs/operations.md}. Like a
- * real operator, it knows only what readiness and {@code status} tell it.
+ * Simulates an administrator who follows the operations guide, {@code docs/guides/operations.md}.
+ * Like a real operator, it knows only what readiness and {@code status} tell it.
  */
 final class Operator {
   static final Figure DESTROYED =

@@ -47,7 +47,9 @@ final class ScenarioTest {
     List<String> lines = Files.readAllLines(FILES.resolve("election.txt"));
     List<String> commands = lines.stream().dropWhile(line -> line.startsWith("#")).toList();
 
-    assertThat(Checkout.root().resolve("docs/how-to-add.md")).content().contains(on("    ", lines));
+    assertThat(Checkout.root().resolve("docs/internals/how-to-add.md"))
+        .content()
+        .contains(on("    ", lines));
     assertThat(
             Checkout.root()
                 .resolve(

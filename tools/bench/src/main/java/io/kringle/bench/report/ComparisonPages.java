@@ -61,7 +61,7 @@ public final class ComparisonPages {
     ComparisonPages pages = new ComparisonPages(results);
     Path readme = root.resolve("README.md");
     files.put(readme, fill(Files.readString(readme), "summary", pages.summary(Criterion.ALL)));
-    Path page = root.resolve("docs/benchmarks.md");
+    Path page = root.resolve("docs/reference/benchmarks.md");
     String text = fill(Files.readString(page), "verdict", pages.verdict(Criterion.ALL));
     text = fill(text, "spread", pages.spread(Criterion.ALL));
     files.put(page, fill(text, "conditions", pages.conditions()));
