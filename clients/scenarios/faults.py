@@ -47,6 +47,81 @@ def a_rolling_restart_fails_no_call(contexts):
             await_progress()
 
 
+def a_replaced_disk_loses_nothing(contexts):
+    servers = contexts[0].servers
+    with _loaded(contexts) as await_progress:
+        servers.erase(servers.nodes[0])
+        await_progress()
+        servers.start()
+
+
+def streams_continue_on_a_restored_ring(contexts):
+    servers = contexts[0].servers
+    backup = servers.work / f"{contexts[0].name}.backup"
+    checks = [_follow_restore(t) for t in contexts]
+
+    def advance():
+        for check in checks:
+            next(check, None)
+
+    advance()
+    servers.kringle("backup", backup)
+    advance()
+    # A restore needs an empty ring, to which a running application would write.
+    for t in contexts:
+        t.agent.process.send_signal(signal.SIGSTOP)
+    try:
+        for node in servers.nodes:
+            servers.erase(node)
+        servers.start()
+        servers.kringle("restore", backup)
+        advance()
+    finally:
+        for t in contexts:
+            t.agent.process.send_signal(signal.SIGCONT)
+    advance()
+
+
+def _follow_restore(t):
+    """Yields before the backup, before the loss of the ring, and before the application continues."""
+    topic, records, worked, consumed = t.ring.topic(t.name), t.ring.map(t.name), queue.Queue(), set()
+    subscriptions = [topic.subscribe(), topic.subscribe(durable="d")]
+    topic.consume("g", lambda message: consumed.add(message.value))
+    t.ring.queue(t.name).work(lambda task: worked.put(task.value))
+    topic.publish(1)
+    version = records.put("kept", 1)
+    equal([each.next().value for each in subscriptions], [1, 1])
+    yield
+    topic.publish(2)
+    records.put("lost", 2)
+    equal([each.next().value for each in subscriptions], [2, 2])
+    watch, lease = records.watch_prefix(), t.ring.lease(t.name, ttl=seconds(60))
+    equal(_watched(watch, {}), {"kept": 1, "lost": 2})
+    yield
+    # These reuse the sequence number of the lost message, and pass it.
+    for value in ("3", "4"):
+        t.servers.call("POST", f"/v1/topics/{t.name}", value)
+    yield
+    for each in subscriptions:
+        messages = (message for message in iter(each.next, None) if message.value != 1)
+        equal([next(messages).value, next(messages).value], [3, 4])
+    await_true(lambda: {3, 4} <= consumed, "the group to get the new messages")
+    equal(_watched(watch, {"kept": 1, "lost": 2}), {"kept": 1})
+    with raises("ConflictError"):
+        records.put("kept", 5, if_version=version)
+    assert lease.wait_lost()
+    assert t.ring.lease(t.name, wait=seconds(100)).fence() > lease.fence()
+    t.ring.queue(t.name).enqueue("later")
+    equal(worked.get(timeout=TIMEOUT), "later")
+
+
+def _watched(watch, known):
+    """Applies the changes of a watch until it has caught up."""
+    while (change := watch.next())["kind"] != "current":
+        known = {} if change["kind"] == "reset" else {**known, change["key"]: change["value"]}
+    return known
+
+
 def a_frozen_worker_loses_its_work_and_its_lease(contexts):
     together(len(contexts), lambda index: _freeze_worker(contexts[index]))
 

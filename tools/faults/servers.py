@@ -86,6 +86,7 @@ class Servers(Ring):
         self.kringle('init', '--local', '--nodes=a,b,c', self.directory,
                      '--port=' + ','.join(str(node.listen_port) for node in self.nodes),
                      '--http-port=' + ','.join(str(node.http_port) for node in self.nodes))
+        self.initial = shutil.copytree(self.directory, work / 'initial')
         self.token = (self.directory / 'admin.token').read_text().strip()
 
     def __exit__(self, *_):
@@ -101,6 +102,12 @@ class Servers(Ring):
         self.await_ready()
         await_true(self.is_ok, 'the status ok')
         report('the ring is ok')
+
+    def erase(self, node):
+        """Kills a node, and leaves it only the files from init, as on a new disk."""
+        node.kill()
+        shutil.rmtree(node.data)
+        shutil.copytree(self.initial / node.name, node.data)
 
     def kringle(self, *arguments, expect=(0,), timeout=TIMEOUT):
         """Runs a command with the profile from init, and returns its output and its errors."""

@@ -58,7 +58,8 @@ export class Message<T> extends Delivery<T> {
   /** @internal */
   constructor(codec: Codec<T>, { type, data, id, fields }: Event) {
     super(codec, Buffer.from(data, type === "binary" ? "base64" : "utf8"), JSON.parse(fields.headers ?? "{}"));
-    this.sequence = BigInt(id);
+    // After a recovery or a restore, an id also names the topic's epoch.
+    this.sequence = BigInt(id.replace(/@.*/, ""));
     this.attempt = Number(fields.delivery ?? 1);
     this.time = new Date(fields.time ?? 0);
   }

@@ -5,7 +5,6 @@ write must be found at the end, and memory and descriptors must stay flat.
 """
 import os
 import re
-import shutil
 import subprocess
 import time
 from pathlib import Path
@@ -70,7 +69,6 @@ def relaunch(ring, node):
 
 def run(ring):
     restarted, replaced, _ = ring.nodes
-    blank = shutil.copytree(replaced.data, ring.work / 'blank')
     ring.start()
     application = Application(ring)
     for step in ('put-records', 'enqueue-tasks', 'publish-messages', 'fill-caches', 'count-records', 'start-load'):
@@ -86,9 +84,7 @@ def run(ring):
     time.sleep(30)
     application.run('lap', 'after the restart')
 
-    replaced.kill()
-    shutil.rmtree(replaced.data)
-    blank.rename(replaced.data)
+    ring.erase(replaced)
     relaunch(ring, replaced)
     application.run('lap', 'replaced disk')
 

@@ -38,7 +38,7 @@ class Message(Delivery[T]):
     def __init__(self, codec: Codec[T], event: Event) -> None:
         data = base64.b64decode(event.data) if event.type == "binary" else event.data
         super().__init__(codec, data, json.loads(event.fields["headers"]) if "headers" in event.fields else {})
-        self.sequence = int(event.fields["id"])
+        self.sequence = _sequence(event)
         self.attempt = int(event.fields.get("delivery", 1))
         self._time = event.fields["time"]
 
@@ -80,7 +80,7 @@ class Subscription(Feed[Message[T]]):
             if not (event := await self._next_event()):
                 continue
             self._position = event.fields["id"]
-            self._unacknowledged = int(self._position)
+            self._unacknowledged = _sequence(event)
             if event.type == "missed":
                 raise _missed(event)
             message = Message(self._codec, event)
@@ -223,6 +223,11 @@ class Topic(Generic[T]):
 
         path = self._path + "/anycast" + query(concurrency=concurrency, confirm=True, heartbeats=True)
         return await Worker(self._transport, path, concurrency, Rules(), job)._start()
+
+
+def _sequence(event: Event) -> int:
+    """After a recovery or a restore, an id also names the topic's epoch."""
+    return int(event.fields["id"].partition("@")[0])
 
 
 def _missed(event: Event) -> MissedMessagesError:

@@ -100,7 +100,7 @@ public final class SubscribeCommand implements Callable<Integer> {
     if (event.type().equals("subscribed")) {
       acknowledger.reset(event.as(TopicJson.Subscribed.class).answers().orElse(""));
       if (lastId.isPresent() && !event.id().isEmpty()) {
-        System.err.println("kringle: reconnected; resuming after message " + event.id());
+        System.err.println("kringle: reconnected; resuming after message " + sequence(event));
       }
     } else if (node.json()) {
       node.printValue(event.bytes(), json -> describe(event, json));
@@ -115,10 +115,15 @@ public final class SubscribeCommand implements Callable<Integer> {
   }
 
   private void describe(EventStreamReader.Event event, ObjectNode json) {
-    json.put("topic", topic).put("sequence", event.id()).put("event", event.type());
+    json.put("topic", topic).put("sequence", sequence(event)).put("event", event.type());
     event.field("delivery").ifPresent(number -> json.put("delivery", Long.parseLong(number)));
     event.field("time").ifPresent(time -> json.put("time", time));
     event.field("headers").ifPresent(headers -> json.putRawValue("headers", new RawValue(headers)));
+  }
+
+  /** After a recovery or a restore, an id also names the topic's epoch. */
+  private static String sequence(EventStreamReader.Event event) {
+    return event.id().split("@", -1)[0];
   }
 
   private static void printText(EventStreamReader.Event event) {

@@ -12,9 +12,11 @@ import io.kringle.http.stream.EventQueue;
 import io.kringle.http.stream.QueuedEvent;
 import io.kringle.http.work.Assignee;
 import io.kringle.http.work.ItemReport;
+import io.kringle.pubsub.EpochListener;
 import io.kringle.spi.ClientFailureException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +31,7 @@ import java.util.concurrent.TimeUnit;
  * unacknowledged one can time out. If the client has acknowledged nothing in that time, it is stuck
  * or gone, and its stream ends.
  */
-final class EventSubscriber implements TopicHandler, Assignee {
+final class EventSubscriber implements TopicHandler, EpochListener, Assignee {
   private static final int MAX_REASON_BYTES = 64 << 10;
 
   private static final EndedJson STALLED =
@@ -46,6 +48,7 @@ final class EventSubscriber implements TopicHandler, Assignee {
   private final CompletableFuture<Void> left = new CompletableFuture<>();
 
   private volatile boolean isStalled;
+  private volatile int epoch;
 
   /** Whether the timeout of a message is running. Guarded by this. */
   private boolean isTiming;
@@ -129,16 +132,32 @@ final class EventSubscriber implements TopicHandler, Assignee {
   }
 
   @Override
+  public OptionalInt startEpoch() {
+    return options.lastId().stream().mapToInt(EventId::epoch).findFirst();
+  }
+
+  @Override
+  public void entered(int next) {
+    epoch = next;
+  }
+
+  /** A client that acknowledges resumes at the stored offset, and needs the number alone. */
+  EventId idOf(long sequence) {
+    return new EventId(sequence, options.isAcknowledged() ? 0 : epoch);
+  }
+
+  @Override
   public void received(TopicMessage message) {
     put(event(message));
   }
 
   private QueuedEvent event(TopicMessage message) {
     String delivery = options.group().isPresent() ? "delivery: " + message.delivery() + "\n" : "";
+    EventId id = idOf(message.sequence());
     return QueuedEvent.payload(
         () ->
             "id: "
-                + message.sequence()
+                + id.text()
                 + "\n"
                 + delivery
                 + "time: "
@@ -217,7 +236,7 @@ final class EventSubscriber implements TopicHandler, Assignee {
   public CompletionStage<?> acceptMissed(MissedMessages gap) {
     long id = gap.from() + gap.count() - 1;
     TopicJson.Missed json = new TopicJson.Missed(gap.count(), gap.from());
-    QueuedEvent notice = QueuedEvent.of(QueuedEvent.json(id, "missed", json));
+    QueuedEvent notice = QueuedEvent.of(QueuedEvent.json(idOf(id).text(), "missed", json));
     return options.isAcknowledged() ? send(id, notice) : put(notice);
   }
 

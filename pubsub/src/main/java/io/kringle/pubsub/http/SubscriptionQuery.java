@@ -13,7 +13,6 @@ import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.route.Parameters;
-import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.work.StreamRegistry;
 import java.util.List;
@@ -26,13 +25,15 @@ import java.util.Optional;
  * @param subscribe applies without a group
  * @param join applies with a group
  * @param isAcknowledged whether the client acknowledges messages
+ * @param lastId the position from which the client resumes
  */
 record SubscriptionQuery(
     SubscribeOptions subscribe,
     Optional<String> group,
     GroupOptions join,
     boolean acceptsAnycasts,
-    boolean isAcknowledged) {
+    boolean isAcknowledged,
+    Optional<EventId> lastId) {
   static final List<Parameter> PARAMETERS =
       List.of(
           text("from"),
@@ -75,12 +76,10 @@ record SubscriptionQuery(
     }
     // A client that acknowledges may have received messages without handling them, so the stored
     // offset counts and Last-Event-ID does not.
+    Optional<EventId> lastId =
+        request.header("Last-Event-ID").filter(id -> !isAcknowledged).map(EventId::parse);
     Start start =
-        request
-            .header("Last-Event-ID")
-            .filter(id -> !isAcknowledged)
-            .map(SubscriptionQuery::resume)
-            .orElseGet(() -> from(query));
+        lastId.<Start>map(id -> new Start.Resume(id.sequence())).orElseGet(() -> from(query));
     boolean acceptsAnycasts =
         query.choice("accept", "anycast", Map.of("anycast", true)).orElse(false);
     return validated(
@@ -91,7 +90,8 @@ record SubscriptionQuery(
               group,
               join(request, start),
               acceptsAnycasts,
-              isAcknowledged);
+              isAcknowledged,
+              lastId);
         });
   }
 
@@ -128,16 +128,5 @@ record SubscriptionQuery(
       case "oldest" -> new Start.Oldest();
       default -> validated(() -> new Start.After(Parameters.number("from", text, 1) - 1));
     };
-  }
-
-  private static Start resume(String id) {
-    try {
-      return new Start.Resume(Parameters.number("Last-Event-ID", id, 0));
-    } catch (ProblemException | IllegalArgumentException invalid) {
-      throw ProblemException.named(
-          400,
-          "invalid-resume-id",
-          "cannot resume from this Last-Event-ID: it is not the number of a message");
-    }
   }
 }

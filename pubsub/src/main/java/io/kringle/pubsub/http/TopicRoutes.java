@@ -128,7 +128,7 @@ public final class TopicRoutes implements RouteProvider {
         get("subscribe", TopicPaths.TOPIC, READ, "[subscribes](#subscribing) to a topic")
             .or(WORK)
             .parameters(SubscriptionQuery.PARAMETERS)
-            .headers(integer("Last-Event-ID"))
+            .headers(text("Last-Event-ID"))
             .events(TopicStreams.GAUGE, EVENTS)
             .to(TopicStreams::open),
         post("publishAll", TopicPaths.BATCH, PUBLISH, "[publishes](#publishing) many messages")

@@ -19,14 +19,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The open event streams of a node's HTTP subscribers. The id of an event is the sequence number of
- * the last message that the client has received or missed.
+ * The open event streams of a node's HTTP subscribers. The id of an event is the position of the
+ * last message that the client has received or missed.
  */
 final class TopicStreams {
   static final String GAUGE = "kringle.http.event.streams";
 
   /** A subscription, which starts after a message, or a membership of a group. */
-  private record Opened(Optional<Long> after, Runnable cancel) {}
+  private record Opened(Optional<EventId> after, Runnable cancel) {}
 
   private final AtomicLong numbers = new AtomicLong();
 
@@ -55,7 +55,9 @@ final class TopicStreams {
                 .thenApply(member -> new Opened(Optional.empty(), member::leave))
             : topics
                 .subscribe(topic, subscriber, options.subscribe().buffer(buffer, slot.bytes()))
-                .thenApply(made -> new Opened(Optional.of(made.first() - 1), made::cancel));
+                .thenApply(
+                    made ->
+                        new Opened(Optional.of(subscriber.idOf(made.first() - 1)), made::cancel));
     return opened
         .whenComplete(
             (stream, failure) -> {
@@ -100,9 +102,10 @@ final class TopicStreams {
 
   private static byte[] subscribed(
       Opened stream, SubscriptionQuery options, Optional<String> answers) {
-    TopicJson.Subscribed json = new TopicJson.Subscribed(stream.after(), options.group(), answers);
+    TopicJson.Subscribed json =
+        new TopicJson.Subscribed(stream.after().map(EventId::sequence), options.group(), answers);
     return stream.after().isPresent()
-        ? QueuedEvent.json(stream.after().get(), "subscribed", json)
+        ? QueuedEvent.json(stream.after().get().text(), "subscribed", json)
         : QueuedEvent.json("subscribed", json);
   }
 }

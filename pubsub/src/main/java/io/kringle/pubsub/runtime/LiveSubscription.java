@@ -14,6 +14,7 @@ import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.pubsub.EpochListener;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.protocol.admin.TopicIndex;
@@ -115,12 +116,22 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
 
       @Override
       public OptionalInt epoch() {
-        return tracker.epoch();
+        return !tracker.hasBegun() && handler instanceof EpochListener listener
+            ? listener.startEpoch()
+            : tracker.epoch();
       }
 
       @Override
       public void entered(LedgerEpochs epochs) {
         tracker.enter(epochs);
+        if (handler instanceof EpochListener listener) {
+          if (tracker.hasBegun()) {
+            // The queued messages belong to the previous epoch.
+            inOrder(retry -> listener.entered(epochs.current()));
+          } else {
+            listener.entered(epochs.current());
+          }
+        }
       }
 
       @Override

@@ -223,7 +223,10 @@ final class TopicsHttpTest extends GatewayFixture {
         .isEqualTo(three);
     assertProblem(get("/v1/topics/kept?from=0"), 400);
     assertProblem(get("/v1/topics/kept?from=then"), 400);
-    assertProblem(send(at("/v1/topics/kept").header("Last-Event-ID", "x").GET()), 400);
+    assertThat(first(at("/v1/topics/kept").header("Last-Event-ID", "2@1"), 2)).isEqualTo(three);
+    for (String id : List.of("x", "2@", "2@-1", "2@9999999999", "9".repeat(19))) {
+      assertProblem(send(at("/v1/topics/kept").header("Last-Event-ID", id).GET()), 400);
+    }
   }
 
   @Test

@@ -1,0 +1,16 @@
+package io.kringle.pubsub;
+
+import java.util.OptionalInt;
+
+/**
+ * A topic handler whose position outlives its subscription, as that of an HTTP client does. A
+ * recovery or a restore reuses sequence numbers, so a position is exact only with its epoch.
+ */
+public interface EpochListener {
+
+  /** Returns the epoch in which the subscription's start position was read, if that is known. */
+  OptionalInt startEpoch();
+
+  /** Names the epoch of the following messages. The first call precedes the confirmation. */
+  void entered(int epoch);
+}
