@@ -198,6 +198,33 @@ def a_slow_handler_costs_other_messages_no_attempt(t):
     equal(attempts, {0: 1, 1: 1, 2: 1})
 
 
+def tasks_do_not_wait_behind_the_handler_of_a_lost_stream(t):
+    relay, ring = t.relayed()
+    tasks, begun, done, released = t.ring.queue(t.name), threading.Event(), queue.Queue(), threading.Event()
+
+    def handle(task):
+        if task.value == "stuck" and not begun.is_set():
+            begun.set()
+            released.wait(TIMEOUT)
+        elif task.value != "stuck":
+            done.put(task.value)
+            released.wait(TIMEOUT)
+
+    ring.queue(t.name).work(handle, concurrency=2)
+    tasks.enqueue("stuck")
+    assert begun.wait(TIMEOUT)
+    relay.cut()
+    tasks.enqueue("first")
+    equal(done.get(timeout=TIMEOUT), "first")
+    tasks.enqueue("second")
+    time.sleep(1)
+    t.ring.queue(t.name).work(lambda task: done.put(task.value))
+    try:
+        await_true(lambda: "second" in done.queue, "another worker to get the task")
+    finally:
+        released.set()
+
+
 def anycasts_pass_over_subscribers_that_decline(t):
     topic = t.ring.topic(t.name)
 

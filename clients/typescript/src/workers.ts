@@ -8,6 +8,7 @@ import { continuing } from "./tracing.js";
 import type { Transport } from "./transport.js";
 
 const GRACE = 20_000;
+const RETURN_DELAY = 250;
 
 /** Runs on the event loop. One that blocks the loop for 6 s counts as frozen, and loses its work. */
 export type Handler<D, R = unknown> = (delivery: D) => R | Promise<R>;
@@ -182,8 +183,12 @@ export class Worker implements AsyncDisposable {
 
   async #run(running: Running): Promise<void> {
     const { session, id, job } = running;
-    // The node counts only the work of the current stream, and a group sends messages ahead.
-    if (!this.#slots.tryAcquire()) await this.#slots.acquire();
+    // A group sends messages ahead, and times only the oldest. Other work waits only for the handlers of an earlier
+    // stream, and its time must not run out behind them.
+    if (!this.#slots.tryAcquire() && !(await this.#slots.acquire(this.#kind.isGroup ? Infinity : RETURN_DELAY))) {
+      this.#running.delete(running);
+      return session.report(id, { returned: true });
+    }
     if (session.stream.isOpen && !(this.#closing && this.#kind.isGroup)) {
       running.hasBegun = true;
       session.report(id, job.delivery.isCancelled ? failure("the handler was cancelled") : await this.#outcome(job));

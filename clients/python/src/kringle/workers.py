@@ -27,6 +27,7 @@ Handler: TypeAlias = Callable[[T], Awaitable[R]] | Callable[[T], R]
 
 GRACE = 20.0
 _LAST_RESULTS_TIMEOUT = 3.0
+_RETURN_DELAY = 0.25
 
 IS_IN_HANDLER = contextvars.ContextVar("kringle.is_in_handler", default=False)
 
@@ -187,7 +188,13 @@ class Worker:
     async def _run(self, session: Session, number: int, running: _Running) -> None:
         job = running.job
         IS_IN_HANDLER.set(True)
-        # The node counts only the work of the current stream, and a group sends messages ahead.
+        if self._slots.locked() and not self._rules.is_group:
+            # A handler of an earlier stream holds the slot, and the time of this work must not run out behind it.
+            await asyncio.sleep(_RETURN_DELAY)
+            if self._slots.locked():
+                session.report(number, Result(flags={"returned": True}))
+                return
+        # A group sends messages ahead, and times only the oldest.
         async with self._slots:
             if not session.stream.is_open or (self._closing and self._rules.is_group):
                 return
