@@ -63,8 +63,9 @@ function useTail(topic, from, isPaused) {
     async function follow() {
       try {
         for await (const event of events(path`/v1/topics/${topic}`, { from: tail.from }, stop.signal, MAX_CHARACTERS)) {
-          const last = event.type === 'subscribed' ? JSON.parse(event.data).after : event.id;
-          const added = entry(event);
+          // After a recovery or a restore, an id also names the topic's epoch.
+          const last = event.id?.split('@')[0];
+          const added = entry({ ...event, id: last });
           if (last !== undefined) tail.from = Number(last) + 1;
           if (added) tail.entries = [{ ...added, serial: tail.serial++ }, ...tail.entries.slice(0, MAX_MESSAGES - 1)];
           update({ isLive: true, error: undefined });
