@@ -12,7 +12,7 @@
 
   <name>Kringle</name>
   <description>A Pastry-style ring for Java: routing by key, a replicated store, topics.</description>
-  <!-- The domain of the group id. Confirm this URL and those under scm before the first upload: see CONTRIBUTING.md. -->
+  <!-- The domain of the group id. Confirm this URL and those under scm before the first upload: see docs/internals/releasing.md. -->
   <url>https://kringle.io</url>
 
   <licenses>

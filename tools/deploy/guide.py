@@ -1,11 +1,11 @@
-"""Runs the commands of docs/guides/install.md, as an operator does in one shell."""
+"""Runs the commands of docs/guides/install.md and kubernetes.md, as an operator does in one shell."""
 import re
 import subprocess
 from pathlib import Path
 
 from ring import check
 
-GUIDE = Path(__file__).resolve().parent.parent.parent / 'docs/guides/install.md'
+GUIDES = [Path(__file__).resolve().parents[2] / 'docs/guides' / name for name in ('install.md', 'kubernetes.md')]
 
 
 class Guide:
@@ -18,9 +18,10 @@ class Guide:
 
     def follow(self, heading, number=1):
         """Runs a block of commands below a heading, and returns its output."""
-        section = re.search(rf'(?ms)^#+ {heading}\n(.*?)^##', GUIDE.read_text())
+        text = ''.join(guide.read_text() for guide in GUIDES)
+        section = re.search(rf'(?ms)^#+ {heading}\n(.*?)(^##|\Z)', text)
         blocks = re.findall(r'(?s)```bash\n(.*?)```', section[1] if section else '')
-        check(len(blocks) >= number, f'{GUIDE.name} has no block {number} below the heading "{heading}"')
+        check(len(blocks) >= number, f'the guides have no block {number} below the heading "{heading}"')
         return self.run(blocks[number - 1])
 
     def run(self, commands):

@@ -6,7 +6,7 @@ import urllib.request
 
 from ring import Unavailable, check
 
-# The kinds of KringleException after which docs/guides/install.md tells an application to retry.
+# The kinds of KringleException after which docs/guides/kubernetes.md tells an application to retry.
 RETRYABLE = {'UNAVAILABLE', 'TIMEOUT', 'OUTCOME_UNKNOWN', 'OVERLOADED'}
 OPERATIONS = ('put', 'increment', 'task', 'message')
 # The number of operations of each kind that every copy must complete after each step.

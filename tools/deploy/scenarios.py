@@ -1,4 +1,4 @@
-"""The procedures of docs/guides/install.md, under load."""
+"""The procedures of docs/guides/install.md and kubernetes.md, under load."""
 import json
 import os
 import shlex

@@ -78,13 +78,15 @@
 
     <copy todir="${home}">
       <fileset dir="${root}/tools/dist/src/main/dist"/>
-      <fileset dir="${root}" includes="LICENSE *.md docs/** samples/**" excludes="**/target/**"/>
+      <!-- The archive has its own README, because that of the repository begins with a build. -->
+      <fileset dir="${root}" includes="LICENSE *.md docs/** samples/**" excludes="README.md **/target/**"/>
     </copy>
     <copy todir="${home}/conf/reference">
       <fileset dir="${root}" includes="*/src/main/resources/reference.conf */*/src/main/resources/reference.conf"/>
       <regexpmapper from="([^/]+)/src/main/resources/reference\.conf$" to="\1.conf" handledirsep="true"/>
     </copy>
     <!-- Links to files that have moved follow them. Links to sources that the archive lacks become text. -->
+    <relink match="\]\((?:\.\./){5}" replace="]("/>
     <relink match="\]\(((?:\.\./)*)tools/dist/src/main/dist/" replace="](\1"/>
     <relink match="\]\(((?:\.\./)*)(?:[\w-]+/)?([\w-]+)/src/main/resources/reference\.conf\)"
             replace="](\1conf/reference/\2.conf)"/>

@@ -33,7 +33,13 @@ import picocli.CommandLine;
 class ReadmeTest {
   private static final Path ROOT = root();
   private static final String GETTING_STARTED = "docs/guides/getting-started.md";
-  private static final String OPERATIONS = "docs/guides/operations.md";
+  private static final List<String> PROCEDURES =
+      List.of(
+          "docs/guides/operations.md",
+          "docs/guides/sizing.md",
+          "docs/guides/recovery.md",
+          "docs/guides/backup.md",
+          "docs/reference/operations.md");
 
   /** A word as a shell reads it: quoted, or without blanks. */
   private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
@@ -181,7 +187,11 @@ class ReadmeTest {
   /** {@code docs/internals/testing.md} names the tests that run these procedures. */
   @Test
   void theProceduresUseCommandsAndOptionsThatExist() throws IOException {
-    Matcher commands = COMMAND.matcher(Files.readString(ROOT.resolve(OPERATIONS)));
+    StringBuilder text = new StringBuilder();
+    for (String document : PROCEDURES) {
+      text.append(Files.readString(ROOT.resolve(document)));
+    }
+    Matcher commands = COMMAND.matcher(text);
     assertThat(commands.results().map(command -> parsed(words(command.group()))))
         .contains("status", "node-key", "ring-key", "leave", "arc", "backup", "restore");
   }

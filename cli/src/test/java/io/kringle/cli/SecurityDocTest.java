@@ -20,10 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code docs/guides/security.md} tells people to type does what it says. */
+/** What the security guide and its reference tell people to type does what they say. */
 @Tag("long")
 class SecurityDocTest {
-  private static final Path DOCUMENT = Checkout.root().resolve("docs/guides/security.md");
+  private static final Path GUIDE = Checkout.root().resolve("docs/guides/security.md");
+  private static final Path REFERENCE = Checkout.root().resolve("docs/reference/security.md");
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   /** Stands for the directory in which the commands are typed. */
@@ -41,7 +42,7 @@ class SecurityDocTest {
     List<String> lines = new ArrayList<>();
     boolean isBelow = false;
     boolean isCode = false;
-    for (String line : Files.readAllLines(DOCUMENT)) {
+    for (String line : (Files.readString(GUIDE) + Files.readString(REFERENCE)).lines().toList()) {
       if (line.startsWith("```")) {
         isCode = !isCode;
       } else if (line.startsWith("#")) {

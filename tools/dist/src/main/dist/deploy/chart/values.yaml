@@ -1,4 +1,4 @@
-# The objects are named after the release. docs/guides/install.md has the procedures to install, update and scale a ring.
+# The objects are named after the release. docs/guides/kubernetes.md has the procedures to install, update and scale a ring.
 
 # The image that you have built from the Containerfile.
 image: kringle:0.6.0

@@ -1,5 +1,5 @@
 # Five copies of a Spring Boot application, as clients of the ring in the namespace "default". They run in any
-# namespace, and share the Secret "kringle", which has an access token and the ring's certificate. docs/guides/install.md shows
+# namespace, and share the Secret "kringle", which has an access token and the ring's certificate. docs/guides/kubernetes.md shows
 # how to create it.
 apiVersion: apps/v1
 kind: Deployment

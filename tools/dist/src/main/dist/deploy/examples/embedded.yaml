@@ -1,5 +1,5 @@
 # Three copies of a Spring Boot application that are the members of a ring of their own. They share the Secret
-# "cart-credential", which has a group credential. docs/guides/install.md shows how to create it.
+# "cart-credential", which has a group credential. docs/guides/kubernetes.md shows how to create it.
 #
 # The data lives only as long as the pods. Never delete several pods at once.
 ---

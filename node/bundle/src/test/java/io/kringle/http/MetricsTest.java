@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What {@code promtool check metrics} looks at, and that docs/guides/monitoring.md lists what there
- * is.
+ * What {@code promtool check metrics} looks at, and that docs/reference/monitoring.md lists what
+ * there is.
  */
 @Tag("integration")
 final class MetricsTest extends GatewayFixture {
@@ -141,7 +141,7 @@ final class MetricsTest extends GatewayFixture {
   @Test
   void documentedMetricsMatchExportedMetrics() throws IOException {
     Set<String> documented = new TreeSet<>();
-    for (String line : Files.readAllLines(root().resolve("docs/guides/monitoring.md"))) {
+    for (String line : Files.readAllLines(root().resolve("docs/reference/monitoring.md"))) {
       Matcher row = ROW.matcher(line);
       if (row.matches()) {
         documented.add(row.group(1).replace('.', '_'));

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -134,13 +135,19 @@ final class ArchiveTest {
 
   @Test
   void containsTheGuidesAndEveryFileThatTheyLinkTo() throws IOException {
-    Pattern link = Pattern.compile("(?:]\\(|src=\")(?!https?:)([^)#\"]+)");
+    Pattern link = Pattern.compile("(?:]\\(|src=\")(?!https?:)([^)#\"]+)(#)?");
     List<Path> targets = new ArrayList<>();
+    List<Path> targetsWithHeading = new ArrayList<>();
     try (Stream<Path> files = Files.walk(home)) {
       for (Path document : files.filter(file -> file.toString().endsWith(".md")).toList()) {
-        link.matcher(Files.readString(document).replaceAll("(?s)```.*?```", ""))
-            .results()
-            .forEach(match -> targets.add(document.resolveSibling(match.group(1)).normalize()));
+        String prose = Files.readString(document).replaceAll("(?s)```.*?```", "");
+        for (MatchResult match : link.matcher(prose).results().toList()) {
+          Path target = document.resolveSibling(match.group(1)).normalize();
+          targets.add(target);
+          if (match.group(2) != null) {
+            targetsWithHeading.add(target);
+          }
+        }
       }
     }
 
@@ -151,6 +158,24 @@ final class ArchiveTest {
             home.resolve("conf/reference/tasks.conf"),
             home.resolve("deploy/chart/values.yaml"));
     assertThat(targets).filteredOn(target -> !Files.exists(target)).isEmpty();
+    // DocLinksTest checks headings in the repository, whose README has other ones.
+    assertThat(targetsWithHeading).isNotEmpty().doesNotContain(home.resolve("README.md"));
+  }
+
+  @Test
+  void readmeUsesOnlyCommandsOfTheArchive() throws Exception {
+    List<String> commands =
+        Pattern.compile("(?s)```bash\n(.*?)```")
+            .matcher(Files.readString(home.resolve("README.md")))
+            .results()
+            .flatMap(block -> block.group(1).lines())
+            .toList();
+
+    assertThat(commands).isNotEmpty().allMatch(command -> command.startsWith("bin/kringle "));
+    for (String command : commands) {
+      String name = command.replaceFirst("bin/kringle (\\S+).*", "$1");
+      assertThat(succeed("./kringle", "help", name)).contains("kringle " + name);
+    }
   }
 
   @Test

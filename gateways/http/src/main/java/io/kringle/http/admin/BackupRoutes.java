@@ -64,7 +64,7 @@ public final class BackupRoutes implements RouteProvider {
                 AdminPaths.SET_ASIDE,
                 ADMIN,
                 "deletes a replica that this node has [set"
-                    + " aside](../guides/operations.md#lost-range)")
+                    + " aside](../guides/recovery.md#lost-range)")
             .statuses(204)
             .to((request, number) -> noContent(service(request).discardSetAside(number))),
         post(

@@ -152,7 +152,7 @@ public final class NodeRoutes implements RouteProvider {
                 "deleteCollection",
                 AdminPaths.COLLECTION,
                 ADMIN,
-                "deletes a [suspended collection](../guides/operations.md#suspended-collection)")
+                "deletes a [suspended collection](../guides/recovery.md#suspended-collection)")
             .longRunning()
             .statuses(204, 404)
             .to((request, id) -> noContent(request.node().deleteCollection(id))),

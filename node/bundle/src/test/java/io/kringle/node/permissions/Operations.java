@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 
 /**
  * The rows of the permission matrix for records, blobs and the ring. Each has the roles of its HTTP
- * route, and those that {@code docs/guides/security.md} lists as exceptions.
+ * route, and those that {@code docs/reference/security.md} lists as exceptions.
  */
 final class Operations {
   static final Duration TIME = Duration.ofSeconds(10);

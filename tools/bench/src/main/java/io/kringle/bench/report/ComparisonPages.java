@@ -9,8 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -60,7 +62,7 @@ public final class ComparisonPages {
 
     ComparisonPages pages = new ComparisonPages(results);
     Path readme = root.resolve("README.md");
-    files.put(readme, fill(Files.readString(readme), "summary", pages.summary(Criterion.ALL)));
+    files.put(readme, fill(Files.readString(readme), "summary", pages.summary(Criterion.SUMMARY)));
     Path page = root.resolve("docs/reference/benchmarks.md");
     String text = fill(Files.readString(page), "verdict", pages.verdict(Criterion.ALL));
     text = fill(text, "spread", pages.spread(Criterion.ALL));
@@ -80,43 +82,32 @@ public final class ComparisonPages {
 
   /** Lists, for each other system, the figures in which Kringle is better, level and worse. */
   String verdict(List<Criterion> criteria) {
-    return rivals(
-        Stream.of(Setup.values()).flatMap(setup -> setup.rivals().stream()).toList(),
-        "| compared with | Kringle is better | level | Kringle is worse |\n|---|---|---|---|\n",
-        other -> Stream.of(Verdict.values()).map(verdict -> figures(other, criteria, verdict)));
-  }
-
-  /** Lists the promise of each rival of the default, and every figure that is not level. */
-  String summary(List<Criterion> criteria) {
-    return rivals(
-        Setup.DEFAULT.rivals(),
-        "| system | its promise | Kringle is better | Kringle is worse |\n|---|---|---|---|\n",
-        other ->
-            Stream.of(
-                promise(other),
-                figures(other, criteria, Verdict.BETTER),
-                figures(other, criteria, Verdict.WORSE)));
-  }
-
-  private static String promise(Contender system) {
-    return switch (system) {
-      case ETCD -> "A failover loses no acknowledged write, and all keys share one order.";
-      case REDIS_ALWAYS -> "A failover may lose acknowledged writes.";
-      default -> throw new IllegalArgumentException(system + " is not a rival of the default");
-    };
-  }
-
-  private String rivals(
-      List<Contender> rivals, String header, Function<Contender, Stream<String>> cells) {
-    StringBuilder table = new StringBuilder();
-    if (distinct(Row::machine).contains(ComparisonResults.TRIAL)) {
-      table.append("**These figures come from a shortened trial run. Do not rely on them.**\n\n");
-    }
-    table.append(header);
-    for (Contender other : rivals) {
-      table.append(row("**" + other.label + "**", cells.apply(other)));
+    StringBuilder table = new StringBuilder(trialWarning());
+    table.append("| compared with | Kringle is better | level | Kringle is worse |\n");
+    table.append("|---|---|---|---|\n");
+    for (Setup setup : Setup.values()) {
+      for (Contender other : setup.rivals()) {
+        Stream<String> cells = Stream.of(Verdict.values()).map(is -> figures(other, criteria, is));
+        table.append(row("**" + other.label + "**", cells));
+      }
     }
     return table.toString();
+  }
+
+  /** Lists the medians of the default set-up, and whether Kringle is better than each rival. */
+  String summary(List<Criterion> criteria) {
+    return trialWarning()
+        + table(
+            Setup.DEFAULT,
+            criteria,
+            (criterion, figure) -> criterion.format(figure.median()),
+            advantage -> Verdict.of(advantage).name().toLowerCase(Locale.ROOT));
+  }
+
+  private String trialWarning() {
+    return distinct(Row::machine).contains(ComparisonResults.TRIAL)
+        ? "**These figures come from a shortened trial run. Do not rely on them.**\n\n"
+        : "";
   }
 
   private String figures(Contender other, List<Criterion> criteria, Verdict wanted) {
@@ -138,19 +129,29 @@ public final class ComparisonPages {
   }
 
   private String spread(Setup setup, List<Criterion> criteria) {
+    return ("**" + setup.description + "**\n\n")
+        + table(setup, criteria, Criterion::format, Criterion::formatFactor);
+  }
+
+  /** Has a row for each measured criterion: each system's figure, then Kringle's advantages. */
+  private String table(
+      Setup setup,
+      List<Criterion> criteria,
+      BiFunction<Criterion, Figure, String> formatFigure,
+      Function<Figure, String> formatAdvantage) {
     List<String> columns = new ArrayList<>();
     setup.contenders().forEach(system -> columns.add(system.label));
     setup.rivals().forEach(rival -> columns.add("against " + rival.label));
-    StringBuilder table = new StringBuilder("**" + setup.description + "**\n\n");
-    table.append(row("", columns.stream()));
+    StringBuilder table = new StringBuilder(row("", columns.stream()));
     table.append("|---".repeat(columns.size() + 1)).append("|\n");
     for (Criterion criterion : criteria) {
       List<Optional<String>> cells = new ArrayList<>();
       for (Contender system : setup.contenders()) {
-        cells.add(criterion.of(results, system).map(criterion::format));
+        cells.add(
+            criterion.of(results, system).map(figure -> formatFigure.apply(criterion, figure)));
       }
       for (Contender rival : setup.rivals()) {
-        cells.add(criterion.advantage(results, rival).map(Criterion::formatFactor));
+        cells.add(criterion.advantage(results, rival).map(formatAdvantage));
       }
       if (cells.stream().anyMatch(Optional::isPresent)) {
         table.append(row(criterion.shortLabel(), cells.stream().map(cell -> cell.orElse("–"))));

@@ -23,6 +23,9 @@ record Criterion(String label, String workload, String metric) {
   static final Criterion MEMORY = new Criterion("memory", "memory", "mib");
   static final Criterion MIXED = new Criterion("half writes (YCSB A)", "ycsb-a", "rate");
 
+  /** The rows of the README: three for speed, and two for what a JVM costs. */
+  static final List<Criterion> SUMMARY = List.of(GETS, PUTS, ONE_PUT, START, MEMORY);
+
   static final List<Criterion> OVERVIEW = List.of(GETS, PUTS, MIXED);
   static final List<Criterion> RATES = List.of(GETS, PUTS, UPDATES, MESSAGES);
   static final List<Criterion> LATENCIES = List.of(ONE_GET, ONE_PUT, DELIVERY, LISTING);

@@ -38,6 +38,7 @@ final class SvgChart {
    * its own scale, because only its systems are comparable.
    */
   String bars(List<Criterion> criteria, int columns) {
+    text(WIDTH - 16, 24, "note end", "bar and figure: median; line: range");
     int width = (WIDTH - LABELS) / columns;
     int y = 40;
     for (Setup setup : Setup.values()) {

@@ -79,19 +79,53 @@ final class ComparisonPagesTest {
   }
 
   @Test
-  void theSummaryHasTheWinsAndLossesOfTheDefault() {
+  void summaryHasTheMediansAndVerdictsOfTheDefault() {
     ComparisonPages pages =
         pages(
-            row(KRINGLE_FSYNC, "ycsb-a", "rate", 1000, 1000, 1000),
-            row(KRINGLE_OS, "ycsb-a", "rate", 9000, 9000, 9000),
-            row(REDIS_ALWAYS, "ycsb-a", "rate", 2000, 2000, 2000),
-            row(ETCD, "ycsb-a", "rate", 250, 250, 250),
-            row(NATS, "ycsb-a", "rate", 2000, 2000, 2000));
+            row(KRINGLE_FSYNC, "put", "rate", 900, 1000, 1200),
+            row(KRINGLE_OS, "put", "rate", 9000, 9000, 9000),
+            row(REDIS_ALWAYS, "put", "rate", 2000, 2000, 2000),
+            row(ETCD, "put", "rate", 250, 250, 250),
+            row(NATS, "put", "rate", 3000, 3000, 3000),
+            row(KRINGLE_FSYNC, "memory", "mib", 100, 100, 100),
+            row(ETCD, "memory", "mib", 110, 110, 110));
 
-    assertThat(pages.summary(Criterion.ALL))
-        .containsPattern("Redis.*\\| – \\| YCSB A 2× \\|")
-        .containsPattern("etcd.*\\| YCSB A 4× \\| – \\|")
-        .doesNotContain("NATS");
+    assertThat(pages.summary(Criterion.SUMMARY).lines())
+        .containsExactly(
+            "|  | Kringle, fsync | etcd | Redis, always | against etcd | against Redis, always |",
+            "|---|---|---|---|---|---|",
+            "| writes | 1 k/s | 250/s | 2 k/s | better | worse |",
+            "| memory | 100 MiB | 110 MiB | – | level | – |");
+  }
+
+  @Test
+  void summaryShowsALossToEachRivalThatBeatsKringleAnywhere() throws IOException {
+    ComparisonResults results =
+        ComparisonResults.read(Checkout.root().resolve(ComparisonResults.COMMITTED));
+
+    assertThat(Criterion.SUMMARY).hasSize(5);
+    for (Contender rival : Setup.DEFAULT.rivals()) {
+      assertThat(loses(results, Criterion.SUMMARY, rival))
+          .as("the README shows a loss to %s", rival)
+          .isEqualTo(loses(results, Criterion.ALL, rival));
+    }
+  }
+
+  private static boolean loses(
+      ComparisonResults results, List<Criterion> criteria, Contender rival) {
+    return criteria.stream()
+        .flatMap(criterion -> criterion.advantage(results, rival).stream())
+        .anyMatch(advantage -> Verdict.of(advantage) == Verdict.WORSE);
+  }
+
+  @Test
+  void summaryAndVerdictWarnOfATrialRun() {
+    Figure figure = new Figure(List.of(1.0));
+    ComparisonPages pages =
+        pages(new Row(ETCD, "put", "rate", figure, "1.0", "2026-01-01", ComparisonResults.TRIAL));
+
+    assertThat(List.of(pages.summary(Criterion.SUMMARY), pages.verdict(Criterion.ALL)))
+        .allSatisfy(table -> assertThat(table).contains("Do not rely on them."));
   }
 
   @Test
