@@ -66,7 +66,7 @@ final class RingKeyRotateCommand implements Runnable {
     for (RingKeyFile.Issued each : file.allIssued()) {
       if (each.isGroup() && each.until().isAfter(Instant.now()) && !file.isRevoked(each)) {
         throw CommandFailure.failed(
-            "this would cut off the group '%s': rotate the key by hand, as docs/guides/security.md describes"
+            "this would cut off the group '%s': rotate the key by hand, as docs/reference/security.md describes"
                 .formatted(each.name()));
       }
     }
