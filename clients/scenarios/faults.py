@@ -203,6 +203,47 @@ def _revoke_token(t):
     equal([handled.get(timeout=TIMEOUT), subscriptions[1].next().value], ["task", "message"])
 
 
+def a_replaced_token_costs_no_running_task(contexts):
+    together(len(contexts), lambda index: _replace_token(contexts[index]))
+
+
+def _replace_token(t):
+    old, begun, finish = _accepted_token(t), queue.Queue(), {"long": threading.Event(), "next": threading.Event()}
+    token_file, profile = t.servers.work / f"{t.name}.token", t.servers.work / f"{t.name}.profile"
+    token_file.write_text(old["token"])
+    profile.write_text(f"node = {t.url}\nca = {t.ca}\ntoken-file = {token_file.name}\n")
+
+    def handle(task):
+        begun.put(task)
+        finish[task.value].wait(TIMEOUT)
+
+    def begin(value):
+        t.ring.queue(t.name).enqueue(value, max_attempts=1, attempt_timeout=seconds(TIMEOUT))
+        return begun.get(timeout=TIMEOUT)
+
+    t.connect(str(profile)).queue(t.name).work(handle)
+    tasks = [begin("long")]
+    token_file.write_text(_accepted_token(t)["token"])
+    time.sleep(5 * t.servers.slowdown)
+    finish["long"].set()
+    tasks.append(begin("next"))
+    t.servers.call("DELETE", f"/v1/tokens/{old['id']}")
+    await_true(lambda: all(_refuses(t, node, old["token"]) for node in t.servers.nodes), "all nodes to refuse")
+    time.sleep(3 * t.servers.slowdown)
+    equal([task.is_cancelled() for task in tasks], [False, False])
+    finish["next"].set()
+    path = f"/v1/queues/{t.name}"
+    await_true(lambda: t.servers.call("GET", path).json()["running"] == 0, "the end of both tasks")
+    equal(t.servers.call("GET", path).json()["dead"], 0)
+
+
+def _accepted_token(t):
+    """The invalid tokens of other scenarios may have throttled this address, except for tokens that a node knows."""
+    token = t.create_token()
+    await_true(lambda: not any([_refuses(t, node, token["token"]) for node in t.servers.nodes]), "a valid token")
+    return token
+
+
 def _refuses(t, node, token):
     try:
         return t.servers.send("GET", "/v1/whoami", node=node, token=token, expect=(200, 401)).status == 401

@@ -198,31 +198,29 @@ def a_slow_handler_costs_other_messages_no_attempt(t):
     equal(attempts, {0: 1, 1: 1, 2: 1})
 
 
-def tasks_do_not_wait_behind_the_handler_of_a_lost_stream(t):
+def tasks_do_not_wait_behind_the_handlers_of_a_lost_stream(t):
     relay, ring = t.relayed()
-    tasks, begun, done, released = t.ring.queue(t.name), threading.Event(), queue.Queue(), threading.Event()
+    tasks, begun, released = t.ring.queue(t.name), queue.Queue(), threading.Event()
 
     def handle(task):
-        if task.value == "stuck" and not begun.is_set():
-            begun.set()
-            released.wait(TIMEOUT)
-        elif task.value != "stuck":
-            done.put(task.value)
-            released.wait(TIMEOUT)
+        begun.put(task.value)
+        released.wait(TIMEOUT)
 
-    ring.queue(t.name).work(handle, concurrency=2)
-    tasks.enqueue("stuck")
-    assert begun.wait(TIMEOUT)
-    relay.cut()
-    tasks.enqueue("first")
-    equal(done.get(timeout=TIMEOUT), "first")
-    tasks.enqueue("second")
-    time.sleep(1)
-    t.ring.queue(t.name).work(lambda task: done.put(task.value))
+    worker = ring.queue(t.name).work(handle, concurrency=3)
     try:
-        await_true(lambda: "second" in done.queue, "another worker to get the task")
+        for value in range(2):
+            tasks.enqueue(value, max_attempts=1)
+            equal(begun.get(timeout=TIMEOUT), value)
+        relay.cut()
+        path = f"/v1/queues/{t.name}"
+        await_true(lambda: t.servers.call("GET", path).json()["running"] == 0, "the end of the stream")
+        for value in range(2, 5):
+            tasks.enqueue(value)
+        await_true(lambda: {*begun.queue} == {2, 3, 4}, "the new tasks to begin")
     finally:
         released.set()
+    worker.close()
+    worker.wait()
 
 
 def anycasts_pass_over_subscribers_that_decline(t):

@@ -186,9 +186,12 @@ async def test_more_calls_than_may_be_in_flight_wait_their_turn(ring: kringle.Cl
 def test_handlers_continue_the_trace_of_their_caller() -> None:
     with kringle.blocking.connect() as ring:
         service = ring.service(uuid.uuid4().hex, int, int)
-        service.host(lambda _: trace.get_current_span().get_span_context().trace_id)
-        with TracerProvider().get_tracer("test").start_as_current_span("call") as span:
+        tracer = TracerProvider().get_tracer("test")
+        with tracer.start_as_current_span("start"):
+            service.host(lambda _: trace.get_current_span().get_span_context().trace_id)
+        with tracer.start_as_current_span("call") as span:
             assert service.call("k", 1) == span.get_span_context().trace_id
+        assert service.call("k", 1) == trace.INVALID_TRACE_ID
 
 
 def types_reach_the_blocking_client(ring: kringle.blocking.Client) -> tuple[int | None, str]:

@@ -1,3 +1,4 @@
+import { Readable } from "node:stream";
 import { InvalidError, OutcomeUnknownError, UnavailableError } from "./errors.js";
 import { chunksOf } from "./events.js";
 import type { Options } from "./options.js";
@@ -92,6 +93,8 @@ class Upload {
       throw new InvalidError(`cannot upload a ${typeof source}: pass a Uint8Array, or a stream of them`);
     }
     this.#source = source;
+    // A file that cannot be opened fails before it is read, and an error without a listener ends the process.
+    if (source instanceof Readable) source.on("error", (error) => (this.failure = [error]));
   }
 
   chunks(): AsyncIterable<Uint8Array> {

@@ -1,10 +1,10 @@
 import { reasonOf } from "./codec.js";
-import { ClosedError, KringleError, NotFoundError, OutcomeUnknownError, UnavailableError } from "./errors.js";
+import { ClosedError, KringleError, NotFoundError, OutcomeUnknownError } from "./errors.js";
 import type { EventStream } from "./events.js";
 import { stringify } from "./json.js";
 import { duration, query, type Request, type Response } from "./request.js";
 import { after, backoff, sleep, within } from "./timing.js";
-import type { Transport } from "./transport.js";
+import { isPassing, type Transport } from "./transport.js";
 
 /** The node gives the work to others after 6 s without a heartbeat. */
 const MAX_SILENCE = 7000;
@@ -38,16 +38,19 @@ export class Session {
   #sender: Promise<void> | undefined;
   #heardAt = performance.now();
 
+  /** `onNewToken` runs each second while the client has another token than the stream. */
   constructor(
     transport: Transport,
     readonly stream: EventStream,
     answers: string,
+    onNewToken?: () => void,
   ) {
     this.#transport = transport;
     this.#answers = answers;
     const heartbeats = setInterval(() => {
       if (!stream.isOpen) return clearInterval(heartbeats);
       if (performance.now() - this.#heardAt > MAX_SILENCE) this.#expire();
+      if (transport.settings.token() !== stream.response.token) onNewToken?.();
       void this.tell("PUT", "");
     }, 1000).unref();
   }
@@ -83,8 +86,7 @@ export class Session {
       this.#heardAt = performance.now();
       return response;
     } catch (error) {
-      if (error instanceof KringleError && (error.kind === "unknown-stream" || [401, 429].includes(error.status)))
-        this.#expire();
+      if (error instanceof KringleError && (error.kind === "unknown-stream" || error.status === 401)) this.#expire();
       throw error;
     }
   }
@@ -102,7 +104,7 @@ export class Session {
         await this.#post(batch);
         failures = 0;
       } catch (error) {
-        if (error instanceof UnavailableError || error instanceof OutcomeUnknownError) {
+        if (isPassing(error) || error instanceof OutcomeUnknownError) {
           this.#unsent.unshift(...batch);
           await sleep(backoff(failures++));
         } else if (!(error instanceof NotFoundError || error instanceof ClosedError)) {

@@ -3,12 +3,12 @@ import { ClosedError, InvalidError, KringleError } from "./errors.js";
 import { type Event, type Opened, openStream, reopenStream } from "./events.js";
 import { read } from "./request.js";
 import { failure, type Result, Session } from "./session.js";
-import { deferred, Semaphore, within } from "./timing.js";
+import { deferred, Semaphore, sleep, within } from "./timing.js";
 import { continuing } from "./tracing.js";
 import type { Transport } from "./transport.js";
 
 const GRACE = 20_000;
-const RETURN_DELAY = 250;
+const SLOT_POLL_INTERVAL = 100;
 
 /** Runs on the event loop. One that blocks the loop for 6 s counts as frozen, and loses its work. */
 export type Handler<D, R = unknown> = (delivery: D) => R | Promise<R>;
@@ -83,19 +83,19 @@ interface Running {
 export class Worker implements AsyncDisposable {
   readonly #transport: Transport;
   readonly #kind: Kind;
-  readonly #slots: Semaphore;
   readonly #running = new Set<Running>();
   readonly #reconnection = new AbortController();
   readonly #ended = deferred<void>();
   readonly #reader: Promise<void>;
   #session: Session;
+  #slots!: Semaphore;
+  #isRenewing = false;
   #closing: Promise<void> | undefined;
   #failure: KringleError | undefined;
 
   private constructor(transport: Transport, kind: Kind, opened: Opened) {
     this.#transport = transport;
     this.#kind = kind;
-    this.#slots = new Semaphore(kind.concurrency);
     this.#session = this.#sessionOf(opened);
     transport.workers.add(this);
     this.#reader = this.#read();
@@ -129,8 +129,22 @@ export class Worker implements AsyncDisposable {
     return this.close();
   }
 
+  /** Each stream has its own slots, or its work would time out behind the handlers of a lost one. */
   #sessionOf([stream, first]: Opened): Session {
-    return new Session(this.#transport, stream, first.json<{ answers: string }>().answers);
+    this.#slots = new Semaphore(this.#kind.concurrency);
+    this.#isRenewing = false;
+    return new Session(this.#transport, stream, first.json<{ answers: string }>().answers, () => this.#renew());
+  }
+
+  /** Lets a stream finish its work and end, before its token is revoked. */
+  #renew(): void {
+    const left = [...this.#running].filter((running) => running.session === this.#session);
+    if (this.#isRenewing && left.length && left.every((running) => running.job.delivery.isCancelled)) {
+      this.#session.stream.close();
+    } else if (!this.#closing) {
+      this.#isRenewing = true;
+      void this.#session.retire();
+    }
   }
 
   async #read(): Promise<void> {
@@ -141,6 +155,7 @@ export class Worker implements AsyncDisposable {
         for (let event; (event = await session.stream.next());) this.#dispatch(session, event);
         this.#cancel((running) => running.session === session);
         if (signal.aborted) return;
+        if (this.#isRenewing && session.stream.ending instanceof ClosedError) session.stream.ending = undefined;
         if (!session.stream.ending) await this.#awaitFreeSlot(signal);
         const opened = await reopenStream(this.#transport, session.stream, read(this.#kind.path, { signal }));
         this.#session = this.#sessionOf(opened);
@@ -156,17 +171,11 @@ export class Worker implements AsyncDisposable {
     }
   }
 
-  /** New work would otherwise time out behind the handlers of the old stream, without having begun. */
+  /** Bounds the handlers of lost streams. With a concurrency of 1, no two handlers ever overlap. */
   async #awaitFreeSlot(signal: AbortSignal): Promise<void> {
-    if (!this.#slots.tryAcquire()) {
-      this.#transport.logger.warn("a worker reconnects once one of its handlers has finished");
-      // A pending promise alone would let the process exit.
-      const keepAlive = setInterval(() => {}, 60_000);
-      const isAcquired = await this.#slots.acquire(Infinity, signal);
-      clearInterval(keepAlive);
-      if (!isAcquired) return;
-    }
-    this.#slots.release();
+    const isFull = () => [...this.#running].filter((running) => running.hasBegun).length >= this.#kind.concurrency;
+    if (isFull()) this.#transport.logger.warn("a worker reconnects once one of its handlers has finished");
+    while (isFull()) await sleep(SLOT_POLL_INTERVAL, signal);
   }
 
   #dispatch(session: Session, event: Event): void {
@@ -183,18 +192,15 @@ export class Worker implements AsyncDisposable {
 
   async #run(running: Running): Promise<void> {
     const { session, id, job } = running;
-    // A group sends messages ahead, and times only the oldest. Other work waits only for the handlers of an earlier
-    // stream, and its time must not run out behind them.
-    if (!this.#slots.tryAcquire() && !(await this.#slots.acquire(this.#kind.isGroup ? Infinity : RETURN_DELAY))) {
-      this.#running.delete(running);
-      return session.report(id, { returned: true });
-    }
+    const slots = this.#slots;
+    // A group sends messages ahead.
+    if (!slots.tryAcquire()) await slots.acquire();
     if (session.stream.isOpen && !(this.#closing && this.#kind.isGroup)) {
       running.hasBegun = true;
       session.report(id, job.delivery.isCancelled ? failure("the handler was cancelled") : await this.#outcome(job));
     }
     this.#running.delete(running);
-    this.#slots.release();
+    slots.release();
   }
 
   async #outcome(job: Job): Promise<Result> {

@@ -8,6 +8,7 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { createReadStream } from "node:fs";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { test } from "node:test";
@@ -65,6 +66,10 @@ withRing("a source that fails stores no blob", async (ring, name) => {
   }
   await assert.rejects(ring.blobs.put(source, { name }), failure);
   await assert.rejects(ring.blobs.read(name).next(), NotFoundError);
+});
+
+withRing("a missing file rejects its upload", async (ring, name) => {
+  await assert.rejects(ring.blobs.put(createReadStream(`/missing-${name}`)), { code: "ENOENT" });
 });
 
 withRing("handlers continue the trace of their caller", async (ring, name) => {

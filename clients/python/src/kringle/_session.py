@@ -6,14 +6,15 @@ import asyncio
 import collections
 import json
 import time
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
 from ._codec import as_content
 from ._events import EventStream, log
 from ._request import Request, Response, query
-from ._transport import Transport, backoff
-from .errors import ClosedError, KringleError, NotFoundError, OutcomeUnknownError, UnavailableError
+from ._transport import Transport, backoff, is_passing
+from .errors import ClosedError, KringleError, NotFoundError, OutcomeUnknownError
 
 # The node gives the work to others after 6 s without a heartbeat.
 _MAX_SILENCE = 7.0
@@ -35,10 +36,16 @@ class Result:
 
 
 class Session:
-    """Keeps one stream alive and reports its results, until the stream ends."""
+    """Keeps one stream alive and reports its results, until the stream ends.
 
-    def __init__(self, transport: Transport, stream: EventStream, answers: str) -> None:
+    ``on_new_token`` runs each second while the client has another token than the stream.
+    """
+
+    def __init__(
+        self, transport: Transport, stream: EventStream, answers: str, on_new_token: Callable[[], None] = lambda: None
+    ) -> None:
         self.stream = stream
+        self._on_new_token = on_new_token
         self._transport = transport
         self._runtime = transport.runtime()
         self._answers = answers
@@ -80,7 +87,7 @@ class Session:
         try:
             response = await self._transport.send(request)
         except KringleError as failure:
-            if failure.kind == "unknown-stream" or failure.status in (401, 429):
+            if failure.kind == "unknown-stream" or failure.status == 401:
                 self._expire()
             raise
         self._heard_at = time.monotonic()
@@ -97,6 +104,8 @@ class Session:
                 return
             if time.monotonic() - self._heard_at > _MAX_SILENCE:
                 self._expire()
+            if self._transport.settings.token() != self.stream.response.token:
+                self._on_new_token()
             # In a task of its own, so that a slow heartbeat does not delay the next.
             self._runtime.spawn(self.tell("PUT", ""))
 
@@ -107,14 +116,15 @@ class Session:
             try:
                 await self._post(batch)
                 failures = 0
-            except (UnavailableError, OutcomeUnknownError):
-                self._unsent.extendleft(reversed(batch))
-                await asyncio.sleep(backoff(failures))
-                failures += 1
             except (NotFoundError, ClosedError):
                 pass  # Nothing waits for these results any more.
-            except KringleError as rejected:
-                self._recover(batch, rejected)
+            except KringleError as failure:
+                if is_passing(failure) or isinstance(failure, OutcomeUnknownError):
+                    self._unsent.extendleft(reversed(batch))
+                    await asyncio.sleep(backoff(failures))
+                    failures += 1
+                else:
+                    self._recover(batch, failure)
 
     def _take_batch(self) -> list[tuple[int, Result]]:
         batch = [self._unsent.popleft()]

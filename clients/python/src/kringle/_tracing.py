@@ -21,8 +21,8 @@ def inject(headers: dict[str, str]) -> None:
 
 @contextlib.contextmanager
 def continuing(headers: Mapping[str, str]) -> Iterator[None]:
-    """Makes the sender's context the current one."""
-    if not (_IS_INSTALLED and headers):
+    """Makes the sender's context the current one. Without one, work must not join the trace that started its worker."""
+    if not _IS_INSTALLED:
         yield
         return
     attached = context.attach(propagate.extract(headers))

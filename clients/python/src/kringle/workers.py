@@ -17,7 +17,7 @@ from ._request import read
 from ._session import Result, Session
 from ._threads import Threads
 from ._transport import Transport
-from .errors import InvalidError, KringleError
+from .errors import ClosedError, InvalidError, KringleError
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -27,7 +27,7 @@ Handler: TypeAlias = Callable[[T], Awaitable[R]] | Callable[[T], R]
 
 GRACE = 20.0
 _LAST_RESULTS_TIMEOUT = 3.0
-_RETURN_DELAY = 0.25
+_STUCK_WARNING = 10.0
 
 IS_IN_HANDLER = contextvars.ContextVar("kringle.is_in_handler", default=False)
 
@@ -103,8 +103,8 @@ class Worker:
         self._path = path
         self._rules = rules
         self._job = job
-        self._slots = asyncio.Semaphore(concurrency)
-        self._threads = Threads(concurrency)
+        self._concurrency = concurrency
+        self._threads = Threads(2 * concurrency)
         self._running: dict[asyncio.Task[None], tuple[Session, int, _Running]] = {}
         self._closing: asyncio.Task[None] | None = None
         self._failure: KringleError | None = None
@@ -138,7 +138,20 @@ class Worker:
         return self._closing
 
     def _session_of(self, stream: EventStream, first: Event) -> Session:
-        return Session(self._transport, stream, first.json()["answers"])
+        """Each stream has its own slots, or its work would time out behind the handlers of a lost one."""
+        self._slots = asyncio.Semaphore(self._concurrency)
+        self._is_renewing = False
+        return Session(self._transport, stream, first.json()["answers"], self._renew)
+
+    def _renew(self) -> None:
+        """Lets a stream finish its work and end, before its token is revoked."""
+        session = self._session
+        left = [running.job.delivery for its, _, running in self._running.values() if its is session]
+        if self._is_renewing and left and all(delivery.is_cancelled for delivery in left):
+            session.stream.close()
+        elif not self._closing:
+            self._is_renewing = True
+            self._runtime.spawn(session.retire())
 
     async def _read(self) -> None:
         try:
@@ -149,7 +162,10 @@ class Worker:
                 self._cancel(session, None)
                 if self._closing:
                     return
-                await self._await_free_slot(session.stream)
+                if self._is_renewing and isinstance(session.stream.ending, ClosedError):
+                    session.stream.ending = None
+                if not session.stream.ending:
+                    await self._await_free_slot()
                 reopened = await reopen_stream(self._transport, session.stream, lambda: read(self._path))
                 self._session = self._session_of(*reopened)
         except Exception as cause:
@@ -161,12 +177,11 @@ class Worker:
             self._runtime.end(failure)
             self._begin_closing(GRACE)
 
-    async def _await_free_slot(self, ended: EventStream) -> None:
-        """New work would otherwise time out behind the handlers of the old stream, without having begun."""
-        if self._slots.locked() and not ended.ending:
-            log.warning("a worker reconnects once one of its handlers has finished")
-            async with self._slots:
-                pass
+    async def _await_free_slot(self) -> None:
+        """Bounds the handlers of lost streams. With a concurrency of 1, no two handlers ever overlap."""
+        while len(begun := [task for task, (*_, it) in self._running.items() if it.has_begun]) >= self._concurrency:
+            if not (await asyncio.wait(begun, timeout=_STUCK_WARNING, return_when=asyncio.FIRST_COMPLETED))[0]:
+                log.warning("a worker reconnects once one of its handlers has finished")
 
     def _dispatch(self, session: Session, event: Event) -> None:
         number = int(event.fields["id"])
@@ -174,7 +189,7 @@ class Worker:
             self._cancel(session, number)
         else:
             running = _Running(self._job(event, session))
-            task = self._runtime.spawn(self._run(session, number, running))
+            task = self._runtime.spawn(self._run(session, number, running, self._slots))
             self._running[task] = (session, number, running)
             task.add_done_callback(self._running.pop)
 
@@ -185,17 +200,11 @@ class Worker:
                 if self._rules.is_interruptible and running.has_begun and not running.is_in_thread:
                     running.interrupt(task)
 
-    async def _run(self, session: Session, number: int, running: _Running) -> None:
+    async def _run(self, session: Session, number: int, running: _Running, slots: asyncio.Semaphore) -> None:
         job = running.job
         IS_IN_HANDLER.set(True)
-        if self._slots.locked() and not self._rules.is_group:
-            # A handler of an earlier stream holds the slot, and the time of this work must not run out behind it.
-            await asyncio.sleep(_RETURN_DELAY)
-            if self._slots.locked():
-                session.report(number, Result(flags={"returned": True}))
-                return
-        # A group sends messages ahead, and times only the oldest.
-        async with self._slots:
+        # A group sends messages ahead.
+        async with slots:
             if not session.stream.is_open or (self._closing and self._rules.is_group):
                 return
             result = Result.failure("the handler was cancelled")
