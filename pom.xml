@@ -104,7 +104,7 @@
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
     <micrometer-tracing.version>1.7.2</micrometer-tracing.version>
-    <netty.version>4.1.141.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <!-- The one in Netty's BOM. -->
     <netty-tcnative.version>2.0.85.Final</netty-tcnative.version>
     <picocli.version>4.7.7</picocli.version>

@@ -61,16 +61,15 @@
       <artifactId>akka-cluster-sharding-typed_2.13</artifactId>
       <version>2.8.5</version>
     </dependency>
-    <!-- Later versions of these two clients need Netty 4.2. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
-      <version>0.8.5</version>
+      <version>0.8.6</version>
     </dependency>
     <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
-      <version>6.8.1.RELEASE</version>
+      <version>7.9.0.RELEASE</version>
     </dependency>
     <dependency>
       <groupId>io.nats</groupId>

@@ -258,6 +258,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
       if (exchange.map(Exchange::isEndless).orElse(false)) {
         channel.close();
       } else {
+        HalfClosedSockets.keepRegistered(channel);
         isInputClosed = true;
         takeWaiting();
       }

@@ -3,6 +3,7 @@ package io.kringle.http.server;
 import io.kringle.common.io.ClientNetwork;
 import io.kringle.spi.InternalThread;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -66,10 +67,15 @@ public final class HttpServer {
             return new ServerThread(task, name);
           }
         };
-    threads =
-        Epoll.isAvailable()
-            ? new EpollEventLoopGroup(count, factory)
-            : new NioEventLoopGroup(count, factory);
+    threads = eventLoops(count, factory);
+  }
+
+  // Justification: the replacements of Netty 4.2 are missing in the 4.1 that Spring Boot 3 imposes.
+  @SuppressWarnings("deprecation")
+  private static EventLoopGroup eventLoops(int count, DefaultThreadFactory factory) {
+    return Epoll.isAvailable()
+        ? new EpollEventLoopGroup(count, factory)
+        : new NioEventLoopGroup(count, factory);
   }
 
   /**
@@ -85,6 +91,8 @@ public final class HttpServer {
         .channel(type)
         .option(ChannelOption.SO_BACKLOG, BACKLOG)
         .childOption(ChannelOption.TCP_NODELAY, true)
+        // The allocator of the transport. A second one would keep memory of its own.
+        .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
         .childHandler(
             new ChannelInitializer<Channel>() {

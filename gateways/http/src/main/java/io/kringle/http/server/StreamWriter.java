@@ -3,6 +3,7 @@ package io.kringle.http.server;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.Future;
@@ -56,10 +57,15 @@ final class StreamWriter {
     return written;
   }
 
-  /** Schedules a write as a separate task, since one may be in progress. Thread-safe. */
+  /**
+   * Schedules a write as a separate task, since one may be in progress. It waits for the loop's
+   * next turn, because Netty runs new tasks for up to a second before it reads its sockets again.
+   * Thread-safe.
+   */
   void wake() {
     if (isWoken.compareAndSet(false, true)) {
-      channel.eventLoop().execute(this::write);
+      EventLoop loop = channel.eventLoop();
+      loop.execute(() -> loop.schedule(this::write, 0, TimeUnit.NANOSECONDS));
     }
   }
 

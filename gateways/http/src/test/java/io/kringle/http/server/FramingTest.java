@@ -10,6 +10,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpObject;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -129,6 +130,15 @@ class FramingTest {
     client.shutdownOutput();
 
     assertThat(statuses(client)).hasSize(200).containsOnly(200);
+  }
+
+  @Test
+  void aLargeResponseIsSentInFullAfterTheClientHasClosedItsSide() throws IOException {
+    Socket client = server.connect("GET /a HTTP/1.1||".repeat(200) + "GET /large HTTP/1.1||");
+    client.shutdownOutput();
+
+    assertThat(client.getInputStream().transferTo(OutputStream.nullOutputStream()))
+        .isGreaterThan(TestServer.RESPONSE_BYTES);
   }
 
   @ParameterizedTest

@@ -1,16 +1,27 @@
 package io.kringle.http.server;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.testkit.Await;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http.HttpContent;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -77,6 +88,44 @@ class StreamWriterTest {
     }
     writer.close();
     assertThat(sent.indexOf(HEARTBEAT)).as("pieces before a heartbeat").isEqualTo(event.size());
+  }
+
+  @Test
+  void aBusyStreamLetsTheOtherConnectionsOfItsThreadHaveTheirTurn() {
+    EventLoop loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
+    Channel channel = new NioSocketChannel();
+    AtomicReference<StreamWriter> writer = new AtomicReference<>();
+    AtomicInteger writes = new AtomicInteger();
+    CompletableFuture<Integer> writesInOneTurn = new CompletableFuture<>();
+    Iterator<String> alwaysWoken =
+        new Iterator<>() {
+          @Override
+          public boolean hasNext() {
+            if (writes.incrementAndGet() == 1) {
+              var unused =
+                  loop.schedule(() -> writesInOneTurn.complete(writes.get()), 0, NANOSECONDS);
+            }
+            if (!writesInOneTurn.isDone()) {
+              writer.get().wake();
+            }
+            return false;
+          }
+
+          @Override
+          public String next() {
+            throw new NoSuchElementException();
+          }
+        };
+    try {
+      loop.register(channel).syncUninterruptibly();
+      ResponseMemory.Account memory = new ResponseMemory(0).open();
+      writer.set(new StreamWriter(channel, new Pieces(alwaysWoken), memory, () -> {}));
+      writer.get().wake();
+
+      assertThat(Await.join(writesInOneTurn)).isLessThan(10);
+    } finally {
+      var unused = loop.shutdownGracefully(0, 0, NANOSECONDS);
+    }
   }
 
   @Test

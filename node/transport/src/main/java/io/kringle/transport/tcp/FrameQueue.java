@@ -1,8 +1,6 @@
 package io.kringle.transport.tcp;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,8 +25,6 @@ final class FrameQueue {
 
   /** Small enough for the pool's thread-local cache, large enough for a hundred small messages. */
   private static final int CHUNK = 16 * 1024;
-
-  private static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
 
   private final SendBudget budget;
   private final Deque<ByteBuf> chunks = new ArrayDeque<>();
@@ -58,7 +54,7 @@ final class FrameQueue {
   private ByteBuf writableChunk(int needed) {
     ByteBuf last = chunks.peekLast();
     if (last == null || last.writableBytes() < needed) {
-      last = ALLOCATOR.directBuffer(Math.max(needed, CHUNK));
+      last = Sockets.ALLOCATOR.directBuffer(Math.max(needed, CHUNK));
       chunks.addLast(last);
     }
     return last;

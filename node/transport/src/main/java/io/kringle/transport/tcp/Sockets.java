@@ -6,6 +6,8 @@ import io.kringle.transport.dns.NameLookups;
 import io.kringle.transport.tcp.handshake.Greeting.Unreachable;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -48,6 +50,9 @@ import org.jspecify.annotations.Nullable;
 // Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Sockets {
+  /** Netty's default depends on its version, and each allocator in use keeps memory of its own. */
+  static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
+
   private static final int PORT_RETRIES = 3;
   private static final long PORT_RETRY_MILLIS = 20;
 
@@ -75,8 +80,22 @@ final class Sockets {
   Sockets(EventLoop loop, TcpConfig.Timeouts timeouts, Encryption encryption) {
     this.loop = loop;
     this.encryption = encryption;
-    this.epoll = loop.parent() instanceof EpollEventLoopGroup;
+    this.epoll = isEpoll(loop);
     this.connectMillis = Math.toIntExact(timeouts.connect().toMillis());
+  }
+
+  // Justification: the replacements of Netty 4.2 are missing in the 4.1 that Spring Boot 3 imposes.
+  @SuppressWarnings("deprecation")
+  private static boolean isEpoll(EventLoop loop) {
+    return loop.parent() instanceof EpollEventLoopGroup;
+  }
+
+  // Justification: the replacements of Netty 4.2 are missing in the 4.1 that Spring Boot 3 imposes.
+  @SuppressWarnings("deprecation")
+  static EventLoopGroup eventLoops(boolean epoll, int threads, ThreadFactory factory) {
+    return epoll
+        ? new EpollEventLoopGroup(threads, factory)
+        : new NioEventLoopGroup(threads, factory);
   }
 
   /**
@@ -92,6 +111,7 @@ final class Sockets {
         .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
         .option(ChannelOption.SO_REUSEADDR, true)
         .childOption(ChannelOption.TCP_NODELAY, true)
+        .childOption(ChannelOption.ALLOCATOR, ALLOCATOR)
         .handler(
             new ChannelInboundHandlerAdapter() {
               @Override
@@ -133,7 +153,7 @@ final class Sockets {
 
   /** Creates another event loop to which the channels can move. */
   EventLoopGroup newLoop(ThreadFactory factory) {
-    return epoll ? new EpollEventLoopGroup(1, factory) : new NioEventLoopGroup(1, factory);
+    return eventLoops(epoll, 1, factory);
   }
 
   /** Returns the addresses at which the server socket listens, IPv4 first. */
@@ -271,6 +291,7 @@ final class Sockets {
         .group(loop)
         .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
         .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.ALLOCATOR, ALLOCATOR)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
         .handler(initializer(init));
   }

@@ -23,8 +23,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollEventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -89,14 +88,12 @@ public final class TcpTransport {
 
   /** Creates event loops, on epoll if available. The caller shuts them down. */
   public static EventLoopGroup eventLoops(int threads) {
-    return Epoll.isAvailable() ? new EpollEventLoopGroup(threads) : new NioEventLoopGroup(threads);
+    return eventLoops(threads, new DefaultThreadFactory("transport"));
   }
 
   /** Like {@link #eventLoops(int)}, with the given threads. */
   public static EventLoopGroup eventLoops(int threads, ThreadFactory factory) {
-    return Epoll.isAvailable()
-        ? new EpollEventLoopGroup(threads, factory)
-        : new NioEventLoopGroup(threads, factory);
+    return Sockets.eventLoops(Epoll.isAvailable(), threads, factory);
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.kringle.transport.tcp.tls;
 
 import io.kringle.common.io.Libc;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
@@ -62,16 +62,19 @@ public final class TlsContext {
 
   public synchronized SSLEngine dialling(String host, int port) {
     if (client == null) {
-      client = build(SslContextBuilder.forClient().keyManager(keys));
+      // A node is identified by its key, whatever host name has led to it.
+      client =
+          build(
+              SslContextBuilder.forClient().keyManager(keys).endpointIdentificationAlgorithm(null));
     }
-    return client.newEngine(ByteBufAllocator.DEFAULT, host, port);
+    return client.newEngine(PooledByteBufAllocator.DEFAULT, host, port);
   }
 
   public synchronized SSLEngine accepting() {
     if (server == null) {
       server = build(SslContextBuilder.forServer(keys).clientAuth(ClientAuth.REQUIRE));
     }
-    return server.newEngine(ByteBufAllocator.DEFAULT);
+    return server.newEngine(PooledByteBufAllocator.DEFAULT);
   }
 
   private SslContext build(SslContextBuilder builder) {
