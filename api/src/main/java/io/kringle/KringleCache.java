@@ -59,7 +59,8 @@ public interface KringleCache<T> {
    * <p>A value whose load began before an invalidation of its key is neither stored nor returned
    * after it; the loader runs again instead. It also runs again if the key's leader changes during
    * the load. A value for which the cache has no room is returned without being stored, so other
-   * callers may load it again. If a loader fails or its node dies, the next caller runs its own.
+   * callers may load it again. If a loader fails or its node dies, the next caller runs its own. A
+   * load that has begun is stored even if this call is cancelled, because others may wait for it.
    *
    * @return the value. Fails with {@code REFUSED} if this call's loader throws or returns null, and
    *     then has the exception as its cause; with a {@link ServiceException} itself if the loader

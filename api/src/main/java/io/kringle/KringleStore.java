@@ -158,7 +158,8 @@ public interface KringleStore {
   /**
    * Performs an action for each key that has the prefix and a value, in key order. Keys are read
    * page by page; the next page is read after the action has returned for all entries of the
-   * current page. If a page cannot be read, the stage fails with that page's failure.
+   * current page. If a page cannot be read, the stage fails with that page's failure. Cancelling
+   * the stage ends the scan.
    *
    * @param prefix the key prefix; empty for all keys
    * @param action is called sequentially for each entry, and may block

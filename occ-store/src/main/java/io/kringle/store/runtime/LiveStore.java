@@ -216,7 +216,18 @@ record LiveStore(
 
   @Override
   public KringleFuture<Long> forEach(String prefix, Consumer<StoreEntry> each) {
-    return calls.expose(walk(Optional.empty(), prefix, CallerContext.capture().consumer(each), 0));
+    Consumer<StoreEntry> action = CallerContext.capture().consumer(each);
+    AtomicBoolean isCancelled = new AtomicBoolean();
+    Consumer<StoreEntry> unlessCancelled =
+        entry -> {
+          if (isCancelled.get()) {
+            throw new KringleException(KringleException.Kind.CLOSED, "the scan was cancelled");
+          }
+          action.accept(entry);
+        };
+    KringleFuture<Long> result = calls.expose(walk(Optional.empty(), prefix, unlessCancelled, 0));
+    calls.whenCancelled(result, () -> isCancelled.set(true));
+    return result;
   }
 
   private CompletionStage<Long> walk(

@@ -48,7 +48,7 @@ final class TransactionFunction<T> {
     }
   }
 
-  /** Keeps the function from beginning again. */
+  /** Keeps the function from beginning again, and discards the writes of a run in progress. */
   void cancel() {
     isCancelled = true;
   }
@@ -67,7 +67,10 @@ final class TransactionFunction<T> {
                   stack,
                   () -> {
                     CallWindows.resume(call);
-                    done.accept(decision);
+                    done.accept(
+                        isCancelled
+                            ? TransactionBody.Decision.failed(CallWindows.CANCELLED)
+                            : decision);
                   });
             });
   }

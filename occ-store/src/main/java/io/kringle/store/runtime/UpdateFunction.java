@@ -24,12 +24,13 @@ import java.util.function.Function;
  * Runs the application's function for one read-modify-write, and translates its exceptions.
  *
  * @param details receives the exception if the function throws
- * @param isCancelled once set, the function does not begin again
+ * @param isCancelled once set, the function does not begin again, and its result is not written
  */
 record UpdateFunction(
     Function<StoreEntry, Update<byte[]>> change,
     FailureDetails details,
     AtomicBoolean isCancelled) {
+  private static final Failure CANCELLED = Failure.of(Failure.Kind.CLOSED, "was cancelled");
   private static final ThreadLocal<Boolean> IS_RUNNING = ThreadLocal.withInitial(() -> false);
 
   /** An update within a function passes no window, whose places the outer updates may hold. */
@@ -51,14 +52,12 @@ record UpdateFunction(
         threads.execute(
             () -> {
               Result<Update<Bytes>> made =
-                  isCancelled.get()
-                      ? Result.failed(Failure.Kind.CLOSED, "was cancelled")
-                      : resolve(current);
+                  isCancelled.get() ? Result.failed(CANCELLED) : resolve(current);
               calls.enter(
                   stack,
                   () -> {
                     CallWindows.resume(call);
-                    done.accept(made);
+                    done.accept(isCancelled.get() ? Result.failed(CANCELLED) : made);
                   });
             });
   }
