@@ -37,15 +37,17 @@ import java.util.function.Function;
  * method throws is {@link NullPointerException}, for a null argument. Methods that return no
  * future, such as those that create options and handles, throw {@link IllegalArgumentException}.
  *
- * <p>As with any {@code CompletionStage}, the callback of {@link #handle}, {@link #whenComplete} or
- * {@link #exceptionally} may receive the exception as the cause of a {@link
- * java.util.concurrent.CompletionException}. {@link #await} never wraps it. If your own callback
- * throws an unchecked exception, {@code await} of the derived future throws that exception.
+ * <p>{@link #await} throws the {@code KringleException} itself, and the callbacks of {@link
+ * #handle}, {@link #whenComplete} and {@link #exceptionally} receive it unwrapped, also on a
+ * derived future. The stages of {@link #toCompletableFuture} may wrap it in a {@link
+ * java.util.concurrent.CompletionException}, as the JDK does. If your own callback throws another
+ * unchecked exception, later callbacks receive that wrapper, and {@code await} throws its cause.
  *
  * <p><b>Overload.</b> A call beyond the capacity of the ring waits on its node for less than its
  * timeout, or fails with {@code OVERLOADED} and has no effect. If you cancel the future or a stage
  * derived from it, or its {@code orTimeout} expires, a call that has not begun does not begin. A
- * call that has begun may still take effect.
+ * transaction or an update whose function has not returned writes nothing. Any other call that has
+ * begun may still take effect, although {@code cancel} returns true.
  *
  * <p><b>Results that must be closed</b>, such as a lease, a subscription or a node, are not left
  * behind. If a wait for such a result is interrupted or times out, or the future is cancelled, the

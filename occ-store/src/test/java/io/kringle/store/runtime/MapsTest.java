@@ -54,11 +54,7 @@ final class MapsTest {
   }
 
   private KringleException failure(CompletionStage<?> stage) {
-    return (KringleException)
-        get(
-            stage.handle(
-                (value, thrown) ->
-                    thrown instanceof KringleException ? thrown : thrown.getCause()));
+    return (KringleException) get(stage.handle((value, thrown) -> thrown));
   }
 
   private static void assertSecondsLeft(Optional<Duration> timeToLive, int seconds) {

@@ -38,6 +38,24 @@ abstract class ForwardingStage<T> implements KringleFuture<T> {
   /** Returns the context for a callback that is being added. */
   abstract CallerContext context();
 
+  // The JDK wraps the failure of a derived stage, and callers cannot know which stages are derived.
+
+  private <U> BiFunction<T, Throwable, U> outcomeFunction(
+      BiFunction<? super T, Throwable, ? extends U> function) {
+    BiFunction<? super T, Throwable, ? extends U> callback = context().biFunction(function);
+    return (value, failure) -> callback.apply(value, NodeFuture.bare(failure));
+  }
+
+  private BiConsumer<T, Throwable> outcomeAction(BiConsumer<? super T, ? super Throwable> action) {
+    BiConsumer<? super T, ? super Throwable> callback = context().biConsumer(action);
+    return (value, failure) -> callback.accept(value, NodeFuture.bare(failure));
+  }
+
+  private <U> Function<Throwable, U> failureFunction(Function<Throwable, ? extends U> function) {
+    Function<Throwable, ? extends U> callback = context().function(function);
+    return failure -> callback.apply(NodeFuture.bare(failure));
+  }
+
   @Override
   public <U> KringleFuture<U> thenApply(Function<? super T, ? extends U> function) {
     return derive(stage -> stage.thenApply(context().function(function)));
@@ -86,50 +104,50 @@ abstract class ForwardingStage<T> implements KringleFuture<T> {
 
   @Override
   public <U> KringleFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> function) {
-    return derive(stage -> stage.handle(context().biFunction(function)));
+    return derive(stage -> stage.handle(outcomeFunction(function)));
   }
 
   @Override
   public <U> KringleFuture<U> handleAsync(BiFunction<? super T, Throwable, ? extends U> function) {
-    return derive(stage -> stage.handleAsync(context().biFunction(function)));
+    return derive(stage -> stage.handleAsync(outcomeFunction(function)));
   }
 
   @Override
   public <U> KringleFuture<U> handleAsync(
       BiFunction<? super T, Throwable, ? extends U> function, Executor executor) {
-    return derive(stage -> stage.handleAsync(context().biFunction(function), executor));
+    return derive(stage -> stage.handleAsync(outcomeFunction(function), executor));
   }
 
   @Override
   public KringleFuture<T> whenComplete(BiConsumer<? super T, ? super Throwable> action) {
-    return derive(stage -> stage.whenComplete(context().biConsumer(action)));
+    return derive(stage -> stage.whenComplete(outcomeAction(action)));
   }
 
   @Override
   public KringleFuture<T> whenCompleteAsync(BiConsumer<? super T, ? super Throwable> action) {
-    return derive(stage -> stage.whenCompleteAsync(context().biConsumer(action)));
+    return derive(stage -> stage.whenCompleteAsync(outcomeAction(action)));
   }
 
   @Override
   public KringleFuture<T> whenCompleteAsync(
       BiConsumer<? super T, ? super Throwable> action, Executor executor) {
-    return derive(stage -> stage.whenCompleteAsync(context().biConsumer(action), executor));
+    return derive(stage -> stage.whenCompleteAsync(outcomeAction(action), executor));
   }
 
   @Override
   public KringleFuture<T> exceptionally(Function<Throwable, ? extends T> function) {
-    return derive(stage -> stage.exceptionally(context().function(function)));
+    return derive(stage -> stage.exceptionally(failureFunction(function)));
   }
 
   @Override
   public KringleFuture<T> exceptionallyAsync(Function<Throwable, ? extends T> function) {
-    return derive(stage -> stage.exceptionallyAsync(context().function(function)));
+    return derive(stage -> stage.exceptionallyAsync(failureFunction(function)));
   }
 
   @Override
   public KringleFuture<T> exceptionallyAsync(
       Function<Throwable, ? extends T> function, Executor executor) {
-    return derive(stage -> stage.exceptionallyAsync(context().function(function), executor));
+    return derive(stage -> stage.exceptionallyAsync(failureFunction(function), executor));
   }
 
   @Override
@@ -154,21 +172,20 @@ abstract class ForwardingStage<T> implements KringleFuture<T> {
   @Override
   public KringleFuture<T> exceptionallyCompose(
       Function<Throwable, ? extends CompletionStage<T>> function) {
-    return link(stage -> stage.exceptionallyCompose(unwrapping(context().function(function))));
+    return link(stage -> stage.exceptionallyCompose(unwrapping(failureFunction(function))));
   }
 
   @Override
   public KringleFuture<T> exceptionallyComposeAsync(
       Function<Throwable, ? extends CompletionStage<T>> function) {
-    return link(stage -> stage.exceptionallyComposeAsync(unwrapping(context().function(function))));
+    return link(stage -> stage.exceptionallyComposeAsync(unwrapping(failureFunction(function))));
   }
 
   @Override
   public KringleFuture<T> exceptionallyComposeAsync(
       Function<Throwable, ? extends CompletionStage<T>> function, Executor executor) {
     return link(
-        stage ->
-            stage.exceptionallyComposeAsync(unwrapping(context().function(function)), executor));
+        stage -> stage.exceptionallyComposeAsync(unwrapping(failureFunction(function)), executor));
   }
 
   @Override

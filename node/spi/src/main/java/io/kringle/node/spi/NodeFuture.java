@@ -56,15 +56,15 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
 
   /** Like {@link #follow}, and fails with the operation's own exception instead of a wrapper. */
   NodeFuture<T> followUnwrapped(CompletionStage<T> stage) {
-    return follow(
-        stage,
-        (value, failure) ->
-            settle(
-                value,
-                failure instanceof CompletionException
-                        && failure.getCause() instanceof KringleException own
-                    ? own
-                    : failure));
+    return follow(stage, (value, failure) -> settle(value, bare(failure)));
+  }
+
+  /** Removes the JDK's wrapper from a {@link KringleException}. */
+  static Throwable bare(Throwable failure) {
+    return failure instanceof CompletionException
+            && failure.getCause() instanceof KringleException own
+        ? own
+        : failure;
   }
 
   private NodeFuture<T> follow(CompletionStage<T> stage, BiConsumer<T, Throwable> observer) {

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
+import io.kringle.testkit.Await;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -216,5 +219,37 @@ final class ApiFutureTest {
     runCallbacks();
 
     assertThat(events).containsExactly("closed");
+  }
+
+  static Stream<Method> methodsThatPassOnAFailure() {
+    return Arrays.stream(CompletionStage.class.getMethods())
+        .filter(method -> method.getName().matches("(handle|whenComplete|exceptionally).*"))
+        .sorted(Comparator.comparing(Method::toString));
+  }
+
+  @ParameterizedTest
+  @MethodSource("methodsThatPassOnAFailure")
+  void aCallbackOfADerivedFutureReceivesTheExceptionUnwrapped(Method method)
+      throws ReflectiveOperationException {
+    CompletableFuture<Object> received = new CompletableFuture<>();
+    Class<?> type = method.getParameterTypes()[0];
+    Object callback =
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, called, arguments) -> {
+              received.complete(arguments[arguments.length - 1]);
+              return CompletableFuture.completedFuture("");
+            });
+    Object[] arguments = {callback, (Executor) Runnable::run};
+    method.invoke(
+        future.onLoop().thenApply(value -> value),
+        Arrays.copyOf(arguments, method.getParameterCount()));
+
+    KringleException failure = new KringleException(KringleException.Kind.CLOSED, "stopped");
+    onLoop(() -> source.settle(null, failure));
+    runCallbacks();
+
+    assertThat(Await.join(received)).isSameAs(failure);
   }
 }
