@@ -33,7 +33,7 @@ public final class KringleAutoConfiguration {
 
   @Bean
   NodeLifecycle kringleLifecycle(
-      Environment environment,
+      ConfigurableApplicationContext context,
       ApplicationExecutors executors,
       ObjectProvider<MeterRegistry> meters,
       ObjectProvider<ObservationRegistry> observations,
@@ -41,6 +41,7 @@ public final class KringleAutoConfiguration {
       ObjectProvider<KringleBuilderCustomizer> customizers,
       ObjectProvider<EntityDefinition<?, ?>> entities,
       ObjectProvider<KringleHandlers> handlers) {
+    Environment environment = context.getEnvironment();
     // System properties are one of Spring's sources, so the builder must not reject them.
     NodeBuilder builder = new NodeBuilder("the application's properties", new Properties());
     builder.setApplication(environment.getProperty("spring.application.name", ""));
@@ -49,7 +50,7 @@ public final class KringleAutoConfiguration {
     observations.ifUnique(builder::observations);
     mapper.ifUnique(own -> builder.codec(JacksonCodec.of(own)));
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-    return new NodeLifecycle(builder, entities, handlers, executors);
+    return new NodeLifecycle(builder, entities, handlers, executors, context.getBeanFactory());
   }
 
   @Bean(destroyMethod = "")

@@ -5,17 +5,28 @@ import io.kringle.Kringle;
 import io.kringle.common.io.Logs;
 import io.kringle.node.process.NodeBuilder;
 import io.kringle.node.process.PreparedNode;
+import io.kringle.spring.cache.CachedMethods;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.springframework.beans.factory.BeanNameAware;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
 /** Joins the ring when the application context starts, and stops the node when it stops. */
-final class NodeLifecycle implements SmartLifecycle, DisposableBean {
+final class NodeLifecycle implements SmartLifecycle, DisposableBean, BeanNameAware {
   /**
    * Below the phases of the web server, message listeners and Spring's task executors, which use
-   * the node; above the phase 0 of connection factories, which the node's handlers use.
+   * the node; above the phase 0 of connection factories, which the node's handlers use. For a bean
+   * of a lower phase that uses the node, see {@link #beforeWait} and {@link #stopUsersFirst}.
    */
   private static final int PHASE = Integer.MAX_VALUE / 4;
 
@@ -25,7 +36,10 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
   private final ObjectProvider<EntityDefinition<?, ?>> entities;
   private final ObjectProvider<KringleHandlers> handlers;
   private final ApplicationExecutors executors;
+  private final ConfigurableListableBeanFactory beans;
+  private volatile String name = "";
   private volatile @Nullable KringleHandlers registering;
+  private volatile boolean hasRegistered;
   private volatile boolean running;
   private volatile boolean stopped;
 
@@ -33,7 +47,9 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
       NodeBuilder builder,
       ObjectProvider<EntityDefinition<?, ?>> entities,
       ObjectProvider<KringleHandlers> handlers,
-      ApplicationExecutors executors) {
+      ApplicationExecutors executors,
+      ConfigurableListableBeanFactory beans) {
+    this.beans = beans;
     this.executors = executors;
     this.entities = entities;
     this.handlers = handlers;
@@ -43,17 +59,30 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
   /** A wait needs the ring. During the initialization of beans, no handler could serve it yet. */
   private void beforeWait() {
     KringleHandlers bean = registering;
-    if (bean == null) {
+    if (bean != null) {
+      LOG.warn(
+          "{} waits in register, so the node joins its ring now. The first calls to a service that"
+              + " is registered later may fail with NO_SERVICE; to prevent that, move the wait to"
+              + " KringleHandlers.afterJoin",
+          bean.getClass().getName());
+      prepared.join();
+    } else if (isInitializingBeans()) {
       throw new IllegalStateException(
           "cannot wait for the node while beans are being initialized, because it joins its ring"
               + " only afterwards: move the call to KringleHandlers.afterJoin");
+    } else {
+      registerAndJoin();
     }
-    LOG.warn(
-        "{} waits in register, so the node joins its ring now. The first calls to a service that is"
-            + " registered later may fail with NO_SERVICE; to prevent that, move the wait to"
-            + " KringleHandlers.afterJoin",
-        bean.getClass().getName());
-    prepared.join();
+  }
+
+  private boolean isInitializingBeans() {
+    return !beans.isConfigurationFrozen()
+        || Stream.of(beans.getBeanDefinitionNames()).anyMatch(beans::isCurrentlyInCreation);
+  }
+
+  @Override
+  public void setBeanName(String name) {
+    this.name = name;
   }
 
   Kringle node() {
@@ -67,14 +96,39 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
           "a Kringle node cannot start again after it has stopped: create a new application"
               + " context");
     }
-    entities.forEach(bean -> node().entities().register(bean));
-    for (KringleHandlers bean : handlers.orderedStream().toList()) {
-      registering = bean;
-      bean.register(node());
+    registerAndJoin();
+    running = true;
+    stopUsersFirst();
+    handlers.orderedStream().forEach(bean -> bean.afterJoin(node()));
+  }
+
+  private void registerAndJoin() {
+    if (!hasRegistered) {
+      entities.forEach(bean -> node().entities().register(bean));
+      for (KringleHandlers bean : handlers.orderedStream().toList()) {
+        registering = bean;
+        bean.register(node());
+      }
+      hasRegistered = true;
     }
     prepared.join();
-    running = true;
-    handlers.orderedStream().forEach(bean -> bean.afterJoin(node()));
+  }
+
+  /**
+   * Spring stops a bean before one that it depends on, whatever their phases. But it follows only
+   * direct dependencies, and does not know that a cached method depends on the node.
+   */
+  private void stopUsersFirst() {
+    Deque<String> open = new ArrayDeque<>(List.of(beans.getDependentBeans(name)));
+    beans.getBeanProvider(CachedMethods.class).ifAvailable(cached -> open.addAll(cached.beans()));
+    Set<String> seen = new HashSet<>(List.of(name));
+    while (!open.isEmpty()) {
+      String user = open.remove();
+      if (seen.add(user)) {
+        beans.registerDependentBean(name, user);
+        Collections.addAll(open, beans.getDependentBeans(user));
+      }
+    }
   }
 
   @Override

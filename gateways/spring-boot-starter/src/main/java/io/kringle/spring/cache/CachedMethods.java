@@ -30,7 +30,10 @@ public final class CachedMethods implements BeanPostProcessor {
   /** Ends the walk through a recursive type, such as {@code T extends Comparable<T>}. */
   private static final int MAX_DEPTH = 8;
 
-  private final Set<Class<?>> scanned = ConcurrentHashMap.newKeySet();
+  /** Whether a bean has cache annotations, by its class and that of its target. */
+  private final Map<List<Class<?>>, Boolean> scanned = new ConcurrentHashMap<>();
+
+  private final Set<String> beans = ConcurrentHashMap.newKeySet();
   private final Map<String, Set<Class<?>>> byCache = new ConcurrentHashMap<>();
 
   /** The types of the methods whose caches a {@code CacheResolver} chooses. */
@@ -46,14 +49,18 @@ public final class CachedMethods implements BeanPostProcessor {
     List<Class<?>> classes = List.of(bean.getClass(), target);
     boolean isOfSpring =
         !AopUtils.isAopProxy(bean) && target.getName().startsWith("org.springframework.");
-    if (!isOfSpring && !scanned.containsAll(classes)) {
-      scan(bean.getClass(), target);
-      scanned.addAll(classes);
+    if (!isOfSpring && scanned.computeIfAbsent(classes, absent -> scan(bean.getClass(), target))) {
+      beans.add(name);
     }
     return bean;
   }
 
-  private void scan(Class<?> proxy, Class<?> target) {
+  /** Returns the names of the beans that have cache annotations. */
+  public Set<String> beans() {
+    return Set.copyOf(beans);
+  }
+
+  private boolean scan(Class<?> proxy, Class<?> target) {
     CacheOperationSource source = new AnnotationCacheOperationSource(false);
     // The methods of a JDK proxy have lost their type arguments.
     boolean hasCode = !Proxy.isProxyClass(target);
@@ -65,6 +72,7 @@ public final class CachedMethods implements BeanPostProcessor {
     for (Class<?> type : ClassUtils.getAllInterfacesForClassAsSet(proxy)) {
       Collections.addAll(methods, type.getMethods());
     }
+    boolean usesCaches = false;
     for (Method method : methods) {
       Collection<CacheOperation> operations = source.getCacheOperations(method, target);
       if (operations != null) {
@@ -74,8 +82,10 @@ public final class CachedMethods implements BeanPostProcessor {
                     AopUtils.getMostSpecificMethod(method, target), target)
                 : ResolvableType.forMethodReturnType(method, proxy);
         operations.forEach(operation -> declare(operation, result));
+        usesCaches = true;
       }
     }
+    return usesCaches;
   }
 
   private void declare(CacheOperation operation, ResolvableType result) {
