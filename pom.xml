@@ -93,24 +93,24 @@
 
     <!-- What the software runs on: docs/reference/dependencies.md says why each is here. -->
     <akka.version>2.8.5</akka.version>
-    <config.version>1.4.2</config.version>
+    <config.version>1.4.10</config.version>
     <grpc.version>1.85.1</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
-    <protobuf.version>4.33.5</protobuf.version>
-    <jackson.version>2.22.4</jackson.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <kryo.version>5.6.2</kryo.version>
+    <protobuf.version>4.36.2</protobuf.version>
+    <jackson.version>2.23.0</jackson.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <kryo.version>5.7.1</kryo.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <micrometer-tracing.version>1.7.2</micrometer-tracing.version>
+    <logback.version>1.6.8</logback.version>
+    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer-tracing.version>1.8.0</micrometer-tracing.version>
     <netty.version>4.2.21.Final</netty.version>
     <!-- The one in Netty's BOM. -->
     <netty-tcnative.version>2.0.85.Final</netty-tcnative.version>
     <picocli.version>4.7.7</picocli.version>
-    <caffeine.version>3.2.2</caffeine.version>
+    <caffeine.version>3.3.1</caffeine.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <scala.version>2.13.11</scala.version>
+    <scala.version>2.13.18</scala.version>
     <bucket4j.version>8.21.0</bucket4j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <boot3.version>3.5.16</boot3.version>
@@ -120,12 +120,12 @@
     <boot4.version>4.2.0</boot4.version>
 
     <!-- What it is tested with. -->
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <jqwik.version>1.9.3</jqwik.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <swagger-parser.version>2.1.49</swagger-parser.version>
 
     <!--
@@ -136,7 +136,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <forbiddenapis.version>3.11</forbiddenapis.version>
     <google.java.format.version>1.28.0</google.java.format.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
 
     <!-- The modules that hold protocols turn this off: see tools/lint/forbidden-apis/protocols.txt. -->
     <protocol.rules.skip>true</protocol.rules.skip>
@@ -467,7 +467,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.50.0</version>
+        <version>2.53.0</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>
@@ -499,7 +499,7 @@
       <dependency>
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-        <version>1.7.0</version>
+        <version>1.10.0</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
