@@ -100,6 +100,11 @@
     </java>
     <!-- Missing in an offline build, in which its plugin does not run. -->
     <copy todir="${home}" file="${target}/sbom.json" failonerror="false"/>
+    <!-- The poms of this Akka name a licence that has since changed: see docs/reference/dependencies.md. -->
+    <replaceregexp match='"BUSL-1\.1",\s*"url" : "[^"]*"([\s\]},]*"purl" : "pkg:maven/com\.typesafe\.akka/[^@]*@2\.8\.5\?)'
+                   replace='"Apache-2.0", "url" : "https://www.apache.org/licenses/LICENSE-2.0"\1' flags="g" encoding="UTF-8">
+      <fileset dir="${home}" includes="sbom.json"/>
+    </replaceregexp>
     <copy todir="${home}/lib" file="${root}/cli/src/main/bash/launcher.sh"/>
     <echo file="${home}/lib/platform" message="${platform}&#10;"/>
 

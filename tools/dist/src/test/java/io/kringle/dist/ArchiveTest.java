@@ -217,6 +217,17 @@ final class ArchiveTest {
   }
 
   @Test
+  void sbomNamesTheLicenceThatAkkaHasChangedTo() throws IOException {
+    Path sbom = home.resolve("sbom.json");
+
+    assertThat(sbom).content().doesNotContain("BUSL");
+    assertThat(new ObjectMapper().readTree(sbom.toFile()).path("components"))
+        .filteredOn(component -> component.path("group").asText().equals("com.typesafe.akka"))
+        .extracting(component -> component.at("/licenses/0/license/id").asText())
+        .containsOnly("Apache-2.0");
+  }
+
+  @Test
   void manifestsNameTheImageOfThisVersion() throws IOException {
     for (String file :
         List.of("Containerfile", "compose.yaml", "kubernetes.yaml", "chart/values.yaml")) {
