@@ -43,8 +43,8 @@ def extract(folder):
 def check_types(files, python):
     python_files, typescript_files = ([file for file in files if file.suffix == each] for each in (".py", ".mts"))
     subprocess.run(["mypy", "--strict", "--python-executable", python, *python_files], check=True)
-    options = ["--strict", "--module", "nodenext", "--target", "es2022", "--lib", "es2023,esnext.disposable"]
-    types = ["--typeRoots", TOOLS / "@types", "--types", "node"]
+    options = ["--ignoreConfig", "--strict", "--module", "nodenext", "--target", "es2022"]
+    types = ["--lib", "es2023,esnext.disposable", "--typeRoots", TOOLS / "@types", "--types", "node"]
     subprocess.run([TOOLS / ".bin/tsc", *options, *types, *typescript_files], check=True)
 
 
