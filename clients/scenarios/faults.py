@@ -65,7 +65,7 @@ def streams_continue_on_a_restored_ring(contexts):
             next(check, None)
 
     advance()
-    servers.kringle("backup", backup)
+    servers.kringle("backup", "--blobs", backup)
     advance()
     # A restore needs an empty ring, to which a running application would write.
     for t in contexts:
@@ -104,7 +104,8 @@ def _follow_restore(t):
     yield
     for each in subscriptions:
         messages = (message for message in iter(each.next, None) if message.value != 1)
-        equal([next(messages).value, next(messages).value], [3, 4])
+        equal((t.library, next(messages).value), (t.library, 3))
+        equal(next(messages).value, 4)
     await_true(lambda: {3, 4} <= consumed, "the group to get the new messages")
     equal(_watched(watch, {"kept": 1, "lost": 2}), {"kept": 1})
     with raises("ConflictError"):
