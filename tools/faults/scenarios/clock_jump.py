@@ -1,30 +1,15 @@
 """The clock of one node, and then those of all nodes, are 30 days ahead for a while."""
 import json
-from pathlib import Path
 
-from archive import CannotStart
+from clocks import fake_clocks, set_clock
 from load import Load
 from ring import check
 
 SCHEDULE = '/v1/queues/ticks/schedules/tick'
 
 
-def set_clock(node, offset):
-    """Replaces the file atomically, since the process reads it at any time."""
-    draft = node.ring.work / 'clock.draft'
-    draft.write_text(offset)
-    draft.replace(node.ring.work / f'{node.name}.clock')
-
-
 def run(ring):
-    library = next(Path('/usr/lib').glob('*/faketime/libfaketimeMT.so.1'), None)
-    if not library:
-        raise CannotStart('libfaketime is missing: install the package faketime')
-    for node in ring.nodes:
-        set_clock(node, '+0')
-        node.environment = {'LD_PRELOAD': str(library), 'FAKETIME_TIMESTAMP_FILE': str(ring.work / f'{node.name}.clock'),
-                            'FAKETIME_CACHE_DURATION': '1', 'FAKETIME_DONT_FAKE_MONOTONIC': '1',
-                            'FAKETIME_FORCE_MONOTONIC_FIX': '0'}
+    fake_clocks(ring)
     ring.start()
     off, other = ring.nodes[:2]
     ring.call('PUT', f'{SCHEDULE}?cron=*+*+*+*+*&zone=UTC&overlaps', 'tick')

@@ -78,6 +78,50 @@ final class ClockSkewTest {
     assertThat(findings(0)).hasSize(1);
   }
 
+  /** A node that its wrong clock keeps from its peers must not wait for them to correct it. */
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, true"})
+  void theCorrectionOfAClockThatWasWrongFromTheStartCountsAtOnce(
+      boolean isCutOff, boolean hasOnePeer) {
+    ring.run(WHILE);
+    ring.crash(0);
+    ring.skew(0, MONTH.negated());
+    if (isCutOff) {
+      ring.partition(List.of(0), List.of(1, 2));
+    }
+    if (hasOnePeer) {
+      ring.crash(1);
+    }
+    ring.restart(0);
+    ring.run(WHILE);
+    ring.skew(0, Duration.ZERO);
+    ring.run(Duration.ofSeconds(3));
+
+    assertSameTime(0, 2);
+    assertThat(findings(0)).isEmpty();
+    assertThat(findings(2)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "3, false", "1, true"})
+  void aJumpSoonAfterTheStartIsDelayedOnceTheNodesServe(int members, boolean hasClient) {
+    try (SimulatedRing<Kringle> young = SimulatedRing.builder().nodes(members).start()) {
+      young.skew(0, Duration.ZERO);
+      young.run(WHILE);
+      IntStream.range(0, members).forEach(young::crash);
+      IntStream.range(0, members).forEach(young::restart);
+      young.run(WHILE);
+      int last = hasClient ? young.addClient() : members - 1;
+      young.run(WHILE);
+      Instant before = young.node(last).clock().now();
+      IntStream.rangeClosed(0, last).forEach(node -> young.skew(node, MONTH));
+      young.run(WHILE);
+
+      assertThat(young.node(last).clock().now())
+          .isCloseTo(before.plus(WHILE), within(1, ChronoUnit.SECONDS));
+    }
+  }
+
   @Test
   void ofTwoNodesTheOneThatHasNotJumpedIsBelieved() {
     ring.crash(2);

@@ -59,6 +59,10 @@ final class ClockMonitor implements RingListener {
   }
 
   void start() {
+    if (context.ring().isActive()) {
+      // A simulation starts the monitor only when it needs it.
+      steady.trust();
+    }
     time.agree(steady.offset());
     dueAtMillis = time.monotonicMillis();
     context.ring().listen(this);
@@ -87,9 +91,23 @@ final class ClockMonitor implements RingListener {
   }
 
   private void tick() {
+    if (!steady.isTrusted() && servesWithoutComparing()) {
+      steady.trust();
+    }
     steady.tick();
     compareIfDue();
     context.world().after(TICK, this::tick);
+  }
+
+  /** Whether the node uses its time, although no regular comparison can confirm it. */
+  private boolean servesWithoutComparing() {
+    Peer self = context.ring().self();
+    boolean isAlone = context.ring().leafSet().peers().isEmpty();
+    return self.isClient()
+        ? !isAlone
+        : isAlone
+            && context.records().arcs().stream()
+                .anyMatch(arc -> arc.leader().equals(Optional.of(self.id())));
   }
 
   /** A client has no period, since it would have to dial its leaves. */
@@ -138,6 +156,7 @@ final class ClockMonitor implements RingListener {
 
   /** Of two medians, the one nearer to the previous agreement is the clock that has not jumped. */
   private void conclude() {
+    offsets.forEach(steady::compare);
     long own = steady.offset();
     long previous = time.millis() - time.monotonicMillis();
     List<Long> all = Stream.concat(Stream.of(own), offsets.stream()).sorted().toList();

@@ -8,6 +8,10 @@ import java.util.OptionalLong;
  * The system clock without its passing jumps. It follows a jump against the monotonic clock once
  * the jump has lasted for {@link #DELAY}, and the correction of such a jump at once. So a wrong
  * time that reaches all machines for a moment does not start or expire anything.
+ *
+ * <p>Until it is {@linkplain #trust trusted}, it follows every jump at once. The time at the start
+ * is no better than a later one, and a wrong one can make the node refuse the certificates of the
+ * very peers that would correct it.
  */
 final class SteadyClock {
   /** Long against a wrong response of a time server, and short enough to wait for a right one. */
@@ -24,6 +28,8 @@ final class SteadyClock {
   /** The distance before the latest jump that was followed, unless that jump was undone. */
   private OptionalLong earlierOffset = OptionalLong.empty();
 
+  private boolean isTrusted;
+
   SteadyClock(TimeOfDay time) {
     this.time = time;
     confirmedAtMillis = time.monotonicMillis();
@@ -36,13 +42,27 @@ final class SteadyClock {
     long system = time.systemMillis() - now;
     if (!agree(system, offset)) {
       boolean isUndone = earlierOffset.isPresent() && agree(system, earlierOffset.getAsLong());
-      if (!isUndone && now - confirmedAtMillis < DELAY.toMillis()) {
+      if (isTrusted && !isUndone && now - confirmedAtMillis < DELAY.toMillis()) {
         return;
       }
       earlierOffset = isUndone ? OptionalLong.empty() : OptionalLong.of(offset);
     }
     offset = system;
     confirmedAtMillis = now;
+  }
+
+  /** Delays the jumps from now on. */
+  void trust() {
+    isTrusted = true;
+  }
+
+  boolean isTrusted() {
+    return isTrusted;
+  }
+
+  /** Trusts this clock if another, given as its distance from the monotonic clock, agrees. */
+  void compare(long otherOffset) {
+    isTrusted |= agree(offset, otherOffset);
   }
 
   private static boolean agree(long one, long other) {
