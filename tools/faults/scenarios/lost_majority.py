@@ -27,3 +27,4 @@ def run(ring):
         check('recovered' in ring.kringle('arc', 'recover', arc, at, '--accept-data-loss'), f'arc {arc} is not recovered')
     check(ring.kringle('get', 'kept', at) == 'yes', 'the record is lost')
     check('unavailable' not in status().splitlines()[-1], 'the ring is still unavailable')
+    ring.within(10, lambda: 'peers-unreachable' not in status(), 'the survivor no longer misses its peers')

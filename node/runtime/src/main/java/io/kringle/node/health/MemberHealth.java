@@ -14,6 +14,7 @@ import io.kringle.replication.Suspension;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.protocol.Replication;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
@@ -109,7 +110,7 @@ public final class MemberHealth extends HealthCheck implements RingListener {
 
   @Override
   void addFindings(HealthReport report) {
-    // Not a reason to be unready: after a recovery, a node may serve all arcs alone.
+    // Not a reason to be unready: the node may serve its own arcs alone.
     missed().ifPresent(text -> report.problem(Finding.PEERS_UNREACHABLE, text));
     checkRisks(report);
     checkRedundancy(report);
@@ -174,11 +175,22 @@ public final class MemberHealth extends HealthCheck implements RingListener {
   }
 
   private Optional<String> missed() {
-    return hasMetPeers || remembered.size() == 0
+    return hasMetPeers || remembered.size() == 0 || isOnlyReplicaOfAllKeys()
         ? Optional.empty()
         : Optional.of(
             "none of the %d peers that this node remembers is reachable: %s"
                 .formatted(remembered.size(), named()));
+  }
+
+  /** Whether no key depends on another node, as after the recovery of all arcs on this one. */
+  private boolean isOnlyReplicaOfAllKeys() {
+    List<Arc> own =
+        replication.records().arcs().stream()
+            .filter(arc -> arc.members().stream().map(Peer::id).allMatch(ring.self().id()::equals))
+            .filter(arc -> arc.leader().isPresent())
+            .map(ArcStatus::arc)
+            .toList();
+    return Arc.CIRCLE.firstOutside(own).isEmpty();
   }
 
   private String named() {
