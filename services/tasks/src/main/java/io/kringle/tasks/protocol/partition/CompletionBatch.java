@@ -258,6 +258,7 @@ final class CompletionBatch {
   /** Removes a task from its position, and promotes the next task of its lane. */
   private void leave(OpenTask task, String position) {
     vacate(task, position);
+    partition.culprits.remove(task.id());
     partition.lanes.leave(draft, task).ifPresent(next -> queued.put(next.id(), next));
   }
 

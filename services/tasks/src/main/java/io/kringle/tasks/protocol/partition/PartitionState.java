@@ -47,7 +47,7 @@ final class PartitionState implements TenantQueue.Source {
   final Lanes lanes;
   final WorkerNames workerNames;
 
-  /** When each of the latest {@linkplain LostWork#isCulprit culprits} has lost a worker, by id. */
+  /** When each of the latest open {@linkplain LostWork#isCulprit culprits} lost a worker, by id. */
   final BoundedMap<String, Long> culprits = new BoundedMap<>(3);
 
   final Map<String, Running> attempts = new LinkedHashMap<>();
