@@ -13,8 +13,8 @@ import java.util.Optional;
 /**
  * Tracks the seed nodes that belong to another ring, a sign that one deployment has split into two,
  * and those that refuse this node for another reason, such as a certificate. A seed is dropped when
- * it appears in this ring, or after an hour without news. Also tracks the claims of other rings to
- * this node's address.
+ * it appears in this ring, when a later contact ends in another way, or after an hour without news.
+ * Also tracks the claims of other rings to this node's address.
  *
  * <p>Invariant: at most one entry per address of a seed.
  */
@@ -26,13 +26,15 @@ final class OtherRings implements RingListener {
 
   private final World world;
   private final Seeds seeds;
+  private final LiveLeafSet leafSet;
   private final Map<Endpoint, Seen> seen = new LinkedHashMap<>();
 
   private Optional<Seen> claim = Optional.empty();
 
   private record Seen(String reason, boolean isOtherRing, long at) {}
 
-  OtherRings(World world, Seeds seeds) {
+  OtherRings(World world, Seeds seeds, LiveLeafSet leafSet) {
+    this.leafSet = leafSet;
     this.seeds = seeds;
     this.world = world;
   }
@@ -40,6 +42,13 @@ final class OtherRings implements RingListener {
   void saw(Endpoint seed, boolean isOtherRing, String reason) {
     seen.keySet().removeIf(address -> !seeds.contains(address));
     seen.put(seed, new Seen(reason, isOtherRing, world.now()));
+    // The refusal may be older than a leaf at that address, and nothing contacts a leaf again.
+    leafSet.leaves().peers().forEach(this::met);
+  }
+
+  /** Drops the refusal of a seed, because a later contact has had another outcome. */
+  void forget(Endpoint seed) {
+    seen.remove(seed);
   }
 
   void claimedBy(Endpoint member, String reason) {
@@ -53,9 +62,11 @@ final class OtherRings implements RingListener {
     return claim.filter(last -> world.now() - last.at() < CLAIM_LASTS.toNanos()).map(Seen::reason);
   }
 
+  /** A seed name is contacted at its addresses, but its node may advertise the name. */
   @Override
   public void met(Peer peer) {
-    seen.remove(peer.endpoint());
+    Endpoint own = peer.endpoint();
+    seen.keySet().removeIf(seed -> seed.equals(own) || seeds.namesOf(seed).contains(own));
   }
 
   List<String> lines(boolean isOtherRing) {

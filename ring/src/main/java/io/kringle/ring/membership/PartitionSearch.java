@@ -43,6 +43,7 @@ final class PartitionSearch {
   private static final Duration LOSS_WINDOW = Duration.ofSeconds(30);
 
   private final MembershipContext node;
+  private final OtherRings otherRings;
   private final RingMessage.JoinRequest request;
   private final Set<Endpoint> asked = new LinkedHashSet<>();
   private Duration interval;
@@ -58,7 +59,8 @@ final class PartitionSearch {
   private Timer timer = Timer.NONE;
   private boolean running;
 
-  PartitionSearch(MembershipContext node) {
+  PartitionSearch(MembershipContext node, OtherRings otherRings) {
+    this.otherRings = otherRings;
     this.node = node;
     this.request = RingMessage.JoinRequest.of(node.self, Optional.empty());
     this.interval = node.config.partitionHealing();
@@ -100,6 +102,7 @@ final class PartitionSearch {
   /** Handles a join reply; {@code news} if it named a new peer. */
   void answered(boolean news) {
     latest.ifPresent(node.remembered::reachedAt);
+    latest.ifPresent(otherRings::forget);
     latest = Optional.empty();
     if (news) {
       searchSoon();

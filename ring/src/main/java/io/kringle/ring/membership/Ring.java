@@ -27,7 +27,6 @@ public final class Ring implements Membership {
   private final RingMaintenance maintenance;
   private final RingMembership membership;
   private final LeafUpdater updater;
-  private final OtherRings otherRings;
 
   /** Creates a node outside any ring. Updates {@code remembered}, the peers of earlier runs. */
   public Ring(World world, RingConfig config, Peer self, RememberedPeers remembered) {
@@ -51,8 +50,6 @@ public final class Ring implements Membership {
     maintenance = new RingMaintenance(node, joinHandler);
     membership = new RingMembership(node, maintenance, joinHandler);
     updater = new LeafUpdater(node, maintenance, joinHandler, membership);
-    otherRings = new OtherRings(world, node.contacts.seeds);
-    node.leafSet.listen(otherRings);
   }
 
   private RingMessage.Probe probe() {
@@ -229,12 +226,13 @@ public final class Ring implements Membership {
   @Override
   public void claimed(Endpoint member, String reason) {
     if (isActive()) {
-      otherRings.claimedBy(member, reason);
+      maintenance.otherRings.claimedBy(member, reason);
       node.leafSet.each(listener -> listener.claimed(member, reason));
     }
   }
 
   private void searchFailed(Endpoint endpoint) {
+    maintenance.otherRings.forget(endpoint);
     if (isActive() && !maintenance.seedWatch.isProbing(endpoint)) {
       maintenance.partitionSearch.failed(endpoint);
     }
@@ -248,7 +246,7 @@ public final class Ring implements Membership {
     maintenance.seedWatch.answered(endpoint);
     contactFailed(endpoint, reason);
     if (node.contacts.seeds.contains(endpoint)) {
-      otherRings.saw(endpoint, ring.isPresent(), reason);
+      maintenance.otherRings.saw(endpoint, ring.isPresent(), reason);
       if (isActive()) {
         node.leafSet.each(listener -> listener.anotherRing(endpoint, ring, reason));
       }
@@ -265,17 +263,17 @@ public final class Ring implements Membership {
 
   /** Describes each seed that belongs to another ring, in one line. */
   public List<String> otherRings() {
-    return otherRings.lines(/* isOtherRing= */ true);
+    return maintenance.otherRings.lines(/* isOtherRing= */ true);
   }
 
   /** Describes each seed that refuses this node without naming another ring, in one line. */
   public List<String> refusingSeeds() {
-    return otherRings.lines(/* isOtherRing= */ false);
+    return maintenance.otherRings.lines(/* isOtherRing= */ false);
   }
 
   /** Describes the latest claim of another ring to this node's address, if it is recent. */
   public Optional<String> claim() {
-    return otherRings.claim();
+    return maintenance.otherRings.claim();
   }
 
   /**

@@ -14,6 +14,7 @@ final class RingMaintenance {
   final PartitionSearch partitionSearch;
   final ReturnAnnouncer returnAnnouncer;
   final SeedWatch seedWatch;
+  final OtherRings otherRings;
   final Gossip gossip;
   private final MembershipContext node;
   private final FailureDetector detector;
@@ -24,10 +25,11 @@ final class RingMaintenance {
     gossip = new Gossip(node);
     detector = new FailureDetector(node);
     gapSearch = new GapSearch(node, joinHandler);
-    partitionSearch = new PartitionSearch(node);
+    otherRings = new OtherRings(node.world, node.contacts.seeds, node.leafSet);
+    partitionSearch = new PartitionSearch(node, otherRings);
     returnAnnouncer = new ReturnAnnouncer(node);
     seedWatch = new SeedWatch(node);
-    List.of(detector, gapSearch, seedWatch).forEach(node.leafSet::listen);
+    List.of(detector, gapSearch, seedWatch, otherRings).forEach(node.leafSet::listen);
   }
 
   void start() {

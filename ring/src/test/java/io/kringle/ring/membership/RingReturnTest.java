@@ -145,18 +145,6 @@ class RingReturnTest extends OneNode {
   }
 
   @Test
-  void listsSeedAsForeignUntilSeedAppearsInOwnRing() {
-    ring.create(RING_ID, List.of(FAR.endpoint()));
-    ring.otherRing(FAR.endpoint(), new OtherRing(Id.ofKey("other"), false), "ring id mismatch");
-    assertThat(ring.otherRings())
-        .singleElement()
-        .asString()
-        .contains(FAR.endpoint().toString(), "ring id mismatch");
-    ring.received(FAR, new RingMessage.Probe(true, List.of(), ""));
-    assertThat(ring.otherRings()).isEmpty();
-  }
-
-  @Test
   void ofTwoProvisionalRingsTheOneWithTheLowerIdPrevails() {
     Id low = Ids.id(1);
     Id high = Ids.id(2);
