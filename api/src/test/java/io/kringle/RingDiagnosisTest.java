@@ -37,8 +37,13 @@ class RingDiagnosisTest {
   }
 
   private static NodeInfo node(String id, State state, List<NodeInfo.Replica> arcs, Health health) {
+    return node(id, "1", state, arcs, health);
+  }
+
+  private static NodeInfo node(
+      String id, String version, State state, List<NodeInfo.Replica> arcs, Health health) {
     return new NodeInfo(
-        new RingMember(id, id + ":1", id, List.of(), "1", state),
+        new RingMember(id, id + ":1", id, List.of(), version, state),
         Optional.empty(),
         true,
         ZERO,
@@ -99,6 +104,15 @@ class RingDiagnosisTest {
     assertThat(health.isOk()).isTrue();
     assertThat(health.actions()).containsExactly("c: dead tasks");
     assertThat(health.warnings()).containsExactly("c: d is dead", "a: " + pause);
+  }
+
+  @Test
+  void differentVersionsAreAWarningUntilAllNodesHaveOne() {
+    Health well = new Health(true, true, List.of(), List.of(), List.of(), List.of());
+
+    assertThat(healthWith(node("c", "2", State.UP, List.of(ARC), well)).warnings())
+        .containsExactly("the nodes run different versions: 1, 2 [mixed-versions]");
+    assertThat(healthWith(node("c", "1", State.UP, List.of(ARC), well)).warnings()).isEmpty();
   }
 
   @Test

@@ -99,6 +99,10 @@ final class LeaderMemoryTest {
     assertThat(flood.account.refusal("flood")).isPresent();
     assertThat(state(0, 0).account.refusal("other")).isEmpty();
     assertThat(memory.warning().orElseThrow()).endsWith("the token flood holds the most, 76 %");
+
+    flood.required = percent(10);
+    flood.account.touch();
+    assertThat(memory.warning()).isEmpty();
   }
 
   @Test

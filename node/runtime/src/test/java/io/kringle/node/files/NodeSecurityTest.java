@@ -486,6 +486,42 @@ class NodeSecurityTest {
     security.refresh();
     assertThat(security.identification().credentials().issuerNames()).containsExactly(ring.name());
     assertThat(security.identification().revocations()).isEmpty();
+    assertThat(healthOf(security).warnings()).isEmpty();
+  }
+
+  @Test
+  void aRenewalEndsTheWarningOfAnExpiryWithoutARestart() throws IOException {
+    admit(Optional.empty(), QUARTER, Instant.now().minus(QUARTER.minusDays(1)));
+    NodeSecurity security = security();
+    assertThat(healthOf(security).actions()).singleElement().asString().contains("expires at");
+
+    admit(Optional.of(security.identification().credentials().id()), QUARTER);
+    security.refresh();
+    assertThat(healthOf(security).actions()).isEmpty();
+  }
+
+  @Test
+  void anUnusableTokenFileIsReportedUntilItIsMended() throws IOException {
+    Path issuers = Files.writeString(temporary.resolve("ring.crt"), ring.certificatePem());
+    String token = "kringle_0123456789abcdef_" + "s".repeat(43);
+    Path file = Files.writeString(temporary.resolve("token"), token);
+    Files.createDirectories(data());
+    NodeSecurity security =
+        security(
+            "client",
+            "true",
+            "security.issuers",
+            issuers.toString(),
+            "token-file",
+            file.toString());
+
+    Files.delete(file);
+    security.refresh();
+    assertThat(healthOf(security).actions()).singleElement().asString().endsWith("[token-file]");
+
+    Files.writeString(file, token);
+    security.refresh();
+    assertThat(healthOf(security).actions()).isEmpty();
   }
 
   @Test

@@ -195,6 +195,8 @@ final class SuspensionTest {
     assertThat(leader.replication.suspended().list())
         .extracting(Suspension::state)
         .containsExactly(Suspension.State.RESUMED);
+    cluster.run(Duration.ofMinutes(5));
+    assertThat(leader.replication.suspended().list()).isEmpty();
   }
 
   @ParameterizedTest
