@@ -14,6 +14,8 @@ import io.kringle.ring.World;
 import io.kringle.transport.tcp.TcpTransport;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
 final class ActorWorld implements World {
   private static final int LOGGED_FRAMES = 8;
 
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final ActorRef<ActorCommand> self;
   private final EventExecutor loop;
   private final RandomGenerator random;
@@ -136,8 +139,14 @@ final class ActorWorld implements World {
         Event.of("fault-contained").with("in", where).with("stack", frames).with("reason", fault));
   }
 
-  /** Flushes the pending events to the log. */
+  /** Flushes the pending events to the log, after the last step. */
   void close() {
     events.flush();
+    closed.complete(null);
+  }
+
+  /** Completes when the node runs no further step. */
+  CompletionStage<Void> closed() {
+    return closed;
   }
 }

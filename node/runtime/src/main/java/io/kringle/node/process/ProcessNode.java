@@ -83,6 +83,7 @@ final class ProcessNode implements NodeInstance {
   private final TcpTransport transport;
   private final HostMonitor host;
   private final CompletableFuture<Ending> ending = new CompletableFuture<>();
+  private final CompletableFuture<Void> lastStep = new CompletableFuture<>();
   private final List<ScheduledFuture<?>> periodicTasks;
   private @Nullable NodeStack stack;
   private @Nullable ProvisionalRing choice;
@@ -233,7 +234,12 @@ final class ProcessNode implements NodeInstance {
     node.complete(
         runtime.spawn(
             NodeActor.create(
-                self -> new ActorWorld(self, runtime.loop(), random, bound, runtime.timeOfDay()),
+                self -> {
+                  ActorWorld world =
+                      new ActorWorld(self, runtime.loop(), random, bound, runtime.timeOfDay());
+                  var unused = world.closed().thenAccept(lastStep::complete);
+                  return world;
+                },
                 world -> assemble(world, bound),
                 runtime.watch(),
                 () -> retired,
@@ -442,6 +448,8 @@ final class ProcessNode implements NodeInstance {
     node.join().tell(ActorCommand.Stop.INSTANCE);
     CompletableFuture.supplyAsync(transport::close, runtime.loop())
         .thenCompose(Function.identity())
+        // The steps that are ahead of the stop in the mailbox still use the storage.
+        .thenCompose(closed -> lastStep)
         .completeOnTimeout(null, CLOSE_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
         .join();
     CompletableFuture.runAsync(storage::close, runtime.loop()).join();
