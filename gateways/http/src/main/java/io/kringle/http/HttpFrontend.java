@@ -2,6 +2,7 @@ package io.kringle.http;
 
 import io.kringle.auth.AuthFailureLog;
 import io.kringle.auth.Authenticator;
+import io.kringle.common.DescriptorShares;
 import io.kringle.common.HeapShares;
 import io.kringle.common.io.Logs;
 import io.kringle.http.route.BodyReader;
@@ -91,7 +92,9 @@ public final class HttpFrontend implements Frontend {
     AccessCheck access =
         new AccessCheck(
             authenticator(context, settings, at), AuthFailureLog.of(context), limits.connections());
-    StreamSlots slots = new StreamSlots(gateway.maxEventStreams(), HeapShares.HTTP_EVENTS.bytes());
+    StreamSlots slots =
+        new StreamSlots(
+            maxEventStreams(gateway, limits.connections()), HeapShares.HTTP_EVENTS.bytes());
     RouteContext shared =
         new RouteContext(
             context,
@@ -125,12 +128,18 @@ public final class HttpFrontend implements Frontend {
     Duration request = work.plus(BodyReader.TIMEOUT).plus(MARGIN.multipliedBy(2));
     Duration idle = Collections.max(List.of(MIN_IDLE, heartbeats, request));
     return new ConnectionLimits(
-        gateway.maxEventStreams() + gateway.reservedConnections(),
+        DescriptorShares.HTTP.fit(gateway.maxEventStreams() + gateway.reservedConnections()),
         HEAD_TIMEOUT,
         idle,
         BodyReader.TIMEOUT,
         idle.minus(MARGIN),
         HeapShares.HTTP_RESPONSES.bytes());
+  }
+
+  /** With fewer connections than the settings ask for, event streams keep their proportion. */
+  static int maxEventStreams(GatewaySettings gateway, int connections) {
+    long streams = gateway.maxEventStreams();
+    return (int) (streams * connections / (streams + gateway.reservedConnections()));
   }
 
   private static Optional<Authenticator> authenticator(

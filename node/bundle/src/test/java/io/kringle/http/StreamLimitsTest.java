@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.kringle.Kringle;
+import io.kringle.common.DescriptorShares;
 import io.kringle.common.io.Logs;
 import io.kringle.http.server.ConnectionLimits;
 import io.kringle.node.config.NodeConfig;
@@ -167,20 +168,28 @@ class StreamLimitsTest {
                 Optional.empty(),
                 Map.of(
                     "http-gateway.max-event-streams",
-                    5_000,
+                    50,
                     "http-gateway.reserved-connections",
                     7,
                     "http-gateway.heartbeat",
                     "2m",
                     "http-gateway.timeout",
                     "10m")));
-    assertThat(limits.connections()).isEqualTo(5_007);
+    assertThat(limits.connections()).isEqualTo(57);
     assertThat(limits.idle()).isGreaterThan(Duration.ofMinutes(10));
     assertThat(limits.response()).isLessThan(limits.idle()).isGreaterThan(Duration.ofMinutes(10));
 
     ConnectionLimits usual = limits(NodeConfig.defaults());
-    assertThat(usual.connections()).isEqualTo(2_000);
+    assertThat(usual.connections()).isEqualTo(DescriptorShares.HTTP.fit(2_000));
     assertThat(usual.idle()).isEqualTo(Duration.ofSeconds(60));
+  }
+
+  @Test
+  void fewerConnectionsLeaveRoomBesideTheEventStreams() {
+    NodeConfig config = NodeConfig.defaults();
+
+    assertThat(HttpFrontend.maxEventStreams(config.gateway(), 2_000)).isEqualTo(1_000);
+    assertThat(HttpFrontend.maxEventStreams(config.gateway(), 96)).isEqualTo(48);
   }
 
   private static ConnectionLimits limits(NodeConfig config) {

@@ -9,6 +9,9 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.kringle.common.DescriptorShares;
+import io.kringle.common.io.AcceptThrottle;
+import io.kringle.grpc.GrpcSettings;
 import java.net.SocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,15 +19,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the connections of the gRPC server: two for each neighbour, and 256 for other callers.
- * Some peers open a connection for each call and never close it, so a new connection replaces the
- * one that has been idle longest. gRPC cannot close a chosen connection, so this class takes the
- * connections from the listening socket, and follows their calls as a tracer. Thread-safe.
+ * Limits the connections of the gRPC server: two for each neighbour, and up to 256 for other
+ * callers. Some peers open a connection for each call and never close it, so a new connection
+ * replaces the one that has been idle longest. gRPC cannot close a chosen connection, so this class
+ * takes the connections from the listening socket, and follows their calls as a tracer.
+ * Thread-safe.
  */
 // Justification: nothing can be done about a failed close.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ConnectionCap extends ServerStreamTracer.Factory {
   private static final int OTHER_CALLERS = 256;
+
+  /** A scan dials at its rate, and waits up to one health interval for each address. */
+  private static final int SCAN_CONNECTIONS =
+      (int) GrpcSettings.HEALTH_INTERVAL.toSeconds() * GrpcSettings.SCAN_RATE;
 
   private record Ends(@Nullable SocketAddress local, @Nullable SocketAddress remote) {}
 
@@ -45,13 +53,24 @@ final class ConnectionCap extends ServerStreamTracer.Factory {
   /** At most {@code max}, least recently used first. Guarded by this. */
   private final Map<Ends, Usage> open = new LinkedHashMap<>(16, 0.75f, true);
 
-  ConnectionCap(int maxNeighbours) {
-    max = 2 * maxNeighbours + OTHER_CALLERS;
+  /** Throws {@link IllegalArgumentException} if the process has too few file descriptors. */
+  ConnectionCap(GrpcSettings settings) {
+    int ofNeighbours = 2 * settings.maxNeighbours();
+    int dialled = ofNeighbours + (settings.scan().isPresent() ? SCAN_CONNECTIONS : 0);
+    max = DescriptorShares.GRPC.fit(dialled + ofNeighbours + OTHER_CALLERS) - dialled;
+    if (max < ofNeighbours) {
+      throw new IllegalArgumentException(
+          "this process may open only %d files and connections: lower kringle.grpc.max-neighbours, or %s"
+              .formatted(
+                  DescriptorShares.limit(),
+                  DescriptorShares.advice(DescriptorShares.GRPC.limitFor(dialled + ofNeighbours))));
+    }
   }
 
   /** Returns a listening socket whose connections count against the limit. */
   ServerChannel newServerChannel() {
     ServerChannel server = new NioServerSocketChannel();
+    AcceptThrottle throttle = new AcceptThrottle(max, server.config()::setAutoRead);
     server
         .pipeline()
         .addLast(
@@ -61,9 +80,11 @@ final class ConnectionCap extends ServerStreamTracer.Factory {
                 Channel channel = (Channel) accepted;
                 Ends ends = new Ends(channel.localAddress(), channel.remoteAddress());
                 Usage usage = new Usage(channel);
+                throttle.opened();
                 add(ends, usage).ifPresent(ConnectionCap::close);
                 ctx.fireChannelRead(channel);
                 channel.closeFuture().addListener(closed -> remove(ends, usage));
+                channel.closeFuture().addListener(closed -> throttle.closed());
               }
             });
     return server;

@@ -86,7 +86,7 @@ final class GrpcGateway implements Frontend.Server {
     String host =
         listen.isWildcard() && settings.advertise().isEmpty() ? ownHost(context) : listen.host();
     health.setStatus(NodeGrpc.SERVICE_NAME, ServingStatus.SERVING);
-    ConnectionCap cap = new ConnectionCap(settings.maxNeighbours());
+    ConnectionCap cap = new ConnectionCap(settings);
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(InetAddress.getByName(listen.host()), listen.port()),

@@ -94,6 +94,7 @@ public final class HttpServer {
         // The allocator of the transport. A second one would keep memory of its own.
         .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+        .handler(new ThrottledAccepts(limits.connections() + 2L * ConnectionTable.GRACE))
         .childHandler(
             new ChannelInitializer<Channel>() {
               @Override

@@ -73,6 +73,11 @@ public record StackConfig(
     return new StackConfig(ring, replication, features, chosen, nat, relay);
   }
 
+  /** Returns a copy with other limits of relaying. */
+  public StackConfig withRelay(RelayConfig changed) {
+    return new StackConfig(ring, replication, features, defence, nat, changed);
+  }
+
   /** Leaves a fifth of the stop timeout for the last checkpoint and the reply. */
   private static ReplicationConfig.Stop stop(NodeConfig node) {
     Duration within = node.stopTimeout().multipliedBy(4).dividedBy(5);

@@ -2,6 +2,7 @@ package io.kringle.node.process;
 
 import akka.actor.typed.ActorRef;
 import io.kringle.codec.KryoCodec;
+import io.kringle.common.DescriptorShares;
 import io.kringle.common.Result;
 import io.kringle.node.NodeStack;
 import io.kringle.node.Schemas;
@@ -29,6 +30,7 @@ import io.kringle.ring.RingListener;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.transport.identity.Revocation;
+import io.kringle.transport.nat.RelayConfig;
 import io.kringle.transport.tcp.RingIdSource;
 import io.kringle.transport.tcp.TcpConfig;
 import io.kringle.transport.tcp.TcpIdentity;
@@ -348,7 +350,11 @@ final class ProcessNode implements NodeInstance {
    * not search for peers: not even a copy of it can be running.
    */
   private StackConfig layers(Peer self) {
-    StackConfig layers = StackConfig.of(config).withDefence(security.defence(self));
+    RelayConfig relay = config.layers().relay();
+    StackConfig layers =
+        StackConfig.of(config)
+            .withDefence(security.defence(self))
+            .withRelay(relay.withMaxCircuits(DescriptorShares.CIRCUITS.fit(relay.maxCircuits())));
     boolean isWhereItWas = endpointBefore.filter(self.endpoint()::equals).isPresent();
     boolean knowsNoOther = config.seeds().isEmpty() && remembered.snapshot().isEmpty();
     return isWhereItWas && knowsNoOther ? layers.withResumeAlone(NO_PEER_SEARCH) : layers;

@@ -1,6 +1,7 @@
 package io.kringle.storage.rocks;
 
 import io.kringle.Durability;
+import io.kringle.common.DescriptorShares;
 import io.kringle.storage.table.Table;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -68,6 +69,9 @@ final class RocksTuning implements AutoCloseable {
   private static final int INFO_LOG_FILES = 2;
   private static final int OPEN_FILES = 512;
 
+  /** RocksDB divides the open files among this many shards, and rounds each part up. */
+  private static final int FILE_SHARDS = 64;
+
   private final Deque<AbstractNativeReference> handles = new ArrayDeque<>();
   private final long memtableBytes;
   private final long blobCacheBytes;
@@ -96,7 +100,8 @@ final class RocksTuning implements AutoCloseable {
             .setUnorderedWrite(true)
             // A scan reads each blob file in order, so the system's read-ahead must stay on.
             .setAdviseRandomOnOpen(false)
-            .setMaxOpenFiles(OPEN_FILES)
+            .setMaxOpenFiles(
+                DescriptorShares.TABLE_FILES.fit(OPEN_FILES) / FILE_SHARDS * FILE_SHARDS)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setMaxLogFileSize(INFO_LOG_BYTES)
             .setKeepLogFileNum(INFO_LOG_FILES)

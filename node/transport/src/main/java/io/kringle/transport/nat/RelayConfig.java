@@ -30,4 +30,9 @@ public record RelayConfig(
     requirePositive("max-circuits-per-peer", maxCircuitsPerPeer);
     require(rateBytes >= MIN_BYTES, "rate", "must be at least 16 KiB", rateBytes);
   }
+
+  /** Returns a copy with another {@code max-circuits}. */
+  public RelayConfig withMaxCircuits(int max) {
+    return new RelayConfig(maxReservations, max, maxCircuitsPerPeer, rateBytes);
+  }
 }

@@ -1,5 +1,6 @@
 package io.kringle.transport.tcp;
 
+import io.kringle.common.DescriptorShares;
 import io.kringle.ring.Endpoint;
 import io.kringle.transport.tcp.handshake.Greeting.Hello;
 import io.kringle.transport.tcp.handshake.Greeting.Unreachable;
@@ -86,7 +87,7 @@ final class DialBacks {
     DialBack known = dialBacks.get(hello.advertised());
     if (known != null) {
       return join(known, newcomer, hello);
-    } else if (dialBacks.size() >= MAX_ADDRESSES) {
+    } else if (dialBacks.size() >= DescriptorShares.HANDSHAKES.fit(MAX_ADDRESSES)) {
       return false;
     }
     DialBack dialBack = new DialBack(hello);

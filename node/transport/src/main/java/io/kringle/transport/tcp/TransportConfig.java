@@ -1,5 +1,6 @@
 package io.kringle.transport.tcp;
 
+import io.kringle.common.DescriptorShares;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Ranges;
 import io.kringle.common.SettingRules;
@@ -23,10 +24,10 @@ public record TransportConfig(int maxConnections, int maxConnectionsPerAddress, 
         MAX_FRAME_BYTES,
         MAX_QUEUED_BYTES,
         HeapShares.SEND_QUEUES.bytes() / 3 * 2,
-        MAX_HANDSHAKES,
-        maxConnections,
+        DescriptorShares.HANDSHAKES.fit(MAX_HANDSHAKES),
+        DescriptorShares.MEMBERS.fit(maxConnections),
         maxConnectionsPerAddress,
-        maxClients,
+        DescriptorShares.CLIENTS.fit(maxClients),
         true);
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.transport.tcp;
 
+import io.kringle.common.DescriptorShares;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
@@ -63,7 +64,7 @@ final class Tunnels {
       // give up on a member before the client gives up on them.
       TunnelServer.Limits limits =
           new TunnelServer.Limits(
-              context.config().limits().maxClients(),
+              DescriptorShares.TUNNELS.fit(context.config().limits().maxClients()),
               ConnectionQuota.HANDSHAKES_PER_SECOND / 2,
               ConnectionQuota.HANDSHAKE_BURST / 2,
               timeout.dividedBy(2));

@@ -14,6 +14,7 @@ import io.kringle.blobs.runtime.disk.BlobFile.Hold;
 import io.kringle.blobs.runtime.disk.BlobStore;
 import io.kringle.blobs.runtime.disk.Purpose;
 import io.kringle.blobs.runtime.net.BlobEngine.Upload;
+import io.kringle.common.DescriptorShares;
 import io.kringle.common.io.Logs;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -82,16 +83,13 @@ public final class SwarmEngine implements BlobEngine {
 
     this.directory = directory;
     this.reserveBytes = reserveBytes;
-    int max = SwarmConfig.DEFAULT.maxConnections();
-    limits = new SwarmConfig(BlobsConfig.MAX_PEERS, max, config.stallTimeout());
     // The swarm makes room for a connection only after it has arrived, so it needs a margin.
+    int sockets = DescriptorShares.BLOBS.fit(SwarmConfig.DEFAULT.maxConnections() / 4 * 5);
+    int max = sockets / 5 * 4;
+    limits = new SwarmConfig(BlobsConfig.MAX_PEERS, max, config.stallTimeout());
     protocol =
         new SideProtocol(
-            "blobs",
-            max + max / 4,
-            max / 4,
-            () -> swarm().traffic.loop,
-            from -> swarm().accept(from));
+            "blobs", sockets, max / 4, () -> swarm().traffic.loop, from -> swarm().accept(from));
     sides.register(protocol);
   }
 
