@@ -34,31 +34,86 @@ fail() {
 }
 
 # Class loading takes half of the startup time, so a training run archives the classes of a ring and some commands (JEP
-# 350). The JVM ignores an archive that does not match. An empty archive records that none can be created.
+# 350). An empty archive records that none can be created.
 archive() {
   local data
   echo 'kringle: writing a class archive for faster starts, which takes some seconds the first time' >&2
   data=$(mktemp -d)
-  "$java" "${options[@]}" -XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit="$classes.new" -cp "$class_path" io.kringle.cli.CdsTrainingRun "$data" \
+  # Until it is written again, the old file must not vouch for the new archive.
+  rm -f "$classes.args"
+  printf '%s' "$java_arguments" >"$classes.args.new"
+  "$java" "${options[@]}" -XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit="$classes.new" "@$classes.args.new" io.kringle.cli.CdsTrainingRun "$data" \
     </dev/null &>/dev/null || rm -f "$classes.new"
   rm -rf "$data"
   if [[ ! -s $classes.new ]]; then : >"$classes.new"; fi
   sync "$classes.new" 2>/dev/null || true
   cksum <"$classes.new" >"$classes.sum"
   mv "$classes.new" "$classes"
+  touch -r "$main_jar" "$classes.args.new"
+  mv "$classes.args.new" "$classes.args"
+}
+# The JVM silently ignores an archive unless its own build, and the paths, order and times of the jars, are those of the
+# training run. So an argument file with the time of the main jar records them. It lists the jars, because Java expands a
+# wildcard in the order of the directory, which changes with each copy, such as that of a container image.
+describe_java_arguments() {
+  local wildcard=${class_path##*:} IFS=: jars entry
+  jars=("${wildcard%'*'}"*.jar)
+  entry=${class_path%"$wildcard"}${jars[*]}
+  entry=${entry//\\/\\\\}
+  java_arguments="# ${java_build//$'\n'/ }"$'\n'"-cp \"${entry//\"/\\\"}\""
+}
+archive_current() {
+  if [[ ! -s $classes ]]; then
+    [[ $classes -nt $main_jar ]]
+  else
+    [[ -r $classes.args && ! $classes.args -nt $main_jar && ! $classes.args -ot $main_jar && $(<"$classes.args") == "$java_arguments" ]]
+  fi
 }
 # The JVM crashes on a corrupt or truncated archive, so verify its checksum.
 archive_intact() {
   [[ -s $classes && -r $classes.sum && $(cksum <"$classes") == "$(<"$classes.sum")" ]]
 }
 
+# Sets heap_mib for a node. A memory limit says that the memory is the node's own, whereas a machine may be shared, so
+# only a limit raises the heap above 512 MiB. Beyond 2 GiB, a full collection could outlast the failure detector.
+choose_heap() {
+  local limit=0 machine=0 value controllers group file
+  if [[ -r /proc/meminfo ]]; then read -r _ machine _ </proc/meminfo; fi
+  if [[ -r /proc/self/cgroup ]]; then
+    while IFS=: read -r _ controllers group; do
+      # The limits of all ancestors apply. A container may see its own group as the root.
+      group=${group%/}/
+      while [[ $group == */* ]]; do
+        group=${group%/*}
+        case ,$controllers, in
+          ,,) file=/sys/fs/cgroup$group/memory.max ;;
+          *,memory,*) file=/sys/fs/cgroup/memory$group/memory.limit_in_bytes ;;
+          *) break ;;
+        esac
+        if [[ -r $file ]] && read -r value <"$file" && [[ $value =~ ^[0-9]{1,18}$ ]]; then
+          if ((value / 1024 < machine && (limit == 0 || value < limit))); then limit=$value; fi
+        fi
+      done
+    done </proc/self/cgroup
+  fi
+  local memory=$((limit > 0 ? limit >> 20 : machine >> 10))
+  heap_mib=512
+  if ((limit > 0 && memory > 2048)); then heap_mib=$((memory > 8192 ? 2048 : memory / 4)); fi
+  # The JVM and RocksDB need 320 MiB outside the heap (RocksMemory).
+  if ((memory > 0 && memory < 1024)); then heap_mib=$((memory >= 640 ? memory / 2 : memory >= 448 ? memory - 320 : 128)); fi
+}
+
 # Replaces this process with the command line. The caller sets these variables:
 #
-#   class_path         the class path
-#   main_jar           the jar of the command line; an older class archive is rebuilt
+#   class_path         the class path, which ends with a wildcard
+#   main_jar           the jar of the command line; the class archive is rebuilt when it changes
 #   classes_directory  the directory of the class archive; none is created if it is read-only
 #   lock_file          an existing file that is locked while the class archive is created
 launch() {
+  # Tools send SIGHUP to make a server reload its files, which a node does by itself. Java keeps the signal ignored. On a
+  # terminal, it means that the terminal is gone, and stops the node.
+  if [[ ${1:-} == node && ! -t 0 && ! -t 1 && ! -t 2 ]]; then trap '' HUP; fi
+
   if [[ -n ${JAVA_HOME:-} ]]; then
     java=$JAVA_HOME/bin/java
     [[ -x $java ]] || fail "JAVA_HOME is $JAVA_HOME, which has no bin/java; correct or unset it"
@@ -67,7 +122,9 @@ launch() {
   fi
   # Reading the release file is quicker than asking java.
   release=0
-  if [[ -r ${java%/bin/java}/release && $(<"${java%/bin/java}/release") =~ JAVA_VERSION=\"([0-9]+) ]]; then
+  java_build=
+  if [[ -r ${java%/bin/java}/release ]]; then java_build=$(<"${java%/bin/java}/release"); fi
+  if [[ $java_build =~ JAVA_VERSION=\"([0-9]+) ]]; then
     release=${BASH_REMATCH[1]}
     ((release >= 17)) || fail "$java is older than Java 17; set JAVA_HOME to a newer Java"
   fi
@@ -82,15 +139,23 @@ launch() {
   if [[ ${KRINGLE_JAVA_OPTS:-} != *-XX:+Use*GC* ]]; then options+=(-XX:+UseSerialGC); fi
 
   classes=$classes_directory/classes-$release.jsa
-  if [[ ! $classes -nt $main_jar && -w ${classes%/*} ]]; then
+  describe_java_arguments
+  is_current=true
+  archive_current || is_current=false
+  if ! $is_current && [[ -w ${classes%/*} ]]; then
     exec 9<"$lock_file"
     if command -v flock >/dev/null; then flock 9; fi
-    if [[ ! $classes -nt $main_jar ]]; then archive || true; fi
+    archive_current || archive || true
     exec 9<&-
+    if archive_current; then is_current=true; fi
+  elif ! $is_current && [[ ${1:-} == node && -s $classes ]]; then
+    echo "kringle: the class archive is for another location or Java, so starts are slower; run 'kringle --version' as a user who may write to ${classes%/*}" >&2
   fi
   # Otherwise RocksDB starts a shell to detect the C library.
   if [[ ${1:-} != serve && ${1:-} != task && ${1:-} != lease ]] && ! compgen -G '/lib/ld-musl-*' >/dev/null; then export ROCKSDB_MUSL_LIBC=false; fi
-  if archive_intact; then
+  class_options=(-cp "$class_path")
+  if $is_current && archive_intact; then
+    class_options=("@$classes.args")
     # Keep JVM messages about the archive out of the output. JDK 25 logs errors even when it uses the archive.
     options+=(-XX:SharedArchiveFile="$classes" -Xlog:disable '-Xlog:all=error,cds*=off:stderr')
     # Relocating the archive costs more than reading it, and makes all its pages private to the process.
@@ -105,7 +170,11 @@ launch() {
     # small methods. While it is busy, methods are not profiled, which would halve their speed
     # (docs/internals/performance.md#warm-up). Records are in RocksDB, off the heap.
     node)
-      options+=(-Xmx512m -XX:FreqInlineSize=60 -XX:Tier3DelayOn=0 -XX:Tier3DelayOff=0 "${kill_on_oom[@]}")
+      if [[ ${KRINGLE_JAVA_OPTS:-} != *-XX:MaxRAM* ]]; then
+        choose_heap
+        options+=("-Xmx${heap_mib}m")
+      fi
+      options+=(-XX:FreqInlineSize=60 -XX:Tier3DelayOn=0 -XX:Tier3DelayOff=0 "${kill_on_oom[@]}")
       # Otherwise the loading of classes causes several full collections, the last ones under load.
       options+=(-XX:MetaspaceSize=96m)
       # By default, a heap starts with a 64th of the machine's memory, and a third of that is in use at once.
@@ -138,5 +207,5 @@ launch() {
   # Keep a node's files private to its user; RocksDB relies on the umask.
   case ${1:-} in node | demo) umask 077 ;; esac
 
-  exec "$java" "${options[@]}" -cp "$class_path" io.kringle.cli.Main "$@"
+  exec "$java" "${options[@]}" "${class_options[@]}" io.kringle.cli.Main "$@"
 }

@@ -116,7 +116,7 @@ spec:
             # A node rejects requests for host names that it does not know.
             - name: KRINGLE_HTTP_GATEWAY_ALLOWED_HOSTS
               value: kringle,kringle.$(NAMESPACE),kringle.$(NAMESPACE).svc,kringle.$(NAMESPACE).svc.cluster.local
-            - {name: KRINGLE_JAVA_OPTS, value: "-Xmx512m"}
+            - {name: KRINGLE_JAVA_OPTS, value: ""}
             - {name: KRINGLE_STOP_TIMEOUT, value: 15s}
             # A node that has left its ring stands by until its pod is deleted.
             - {name: KRINGLE_LEAVE_MARKER, value: /tmp/left.txt}

@@ -96,6 +96,8 @@ final class ScriptHomes {
   /** Writes a class archive that is newer than the jar, so that the script does not replace it. */
   static Path writeArchive(Path script, String content) throws IOException {
     FileTime built = Files.getLastModifiedTime(script.resolveSibling(JAR));
+    // Java makes its archives read-only.
+    Files.deleteIfExists(archive(script));
     return Files.setLastModifiedTime(
         Files.writeString(archive(script), content),
         FileTime.from(built.toInstant().plusSeconds(1)));

@@ -359,6 +359,10 @@ class ScriptTest {
   void incompatibleClassDataArchiveIsIgnored(String archive)
       throws IOException, InterruptedException {
     Path other = homes.create(directory.resolve("home of " + archive.length()));
+    if (!archive.isEmpty()) {
+      // The script keeps only an archive for which it has recorded the class path.
+      bash("'" + other + "' --version");
+    }
     Path made = ScriptHomes.writeArchive(other, archive);
     // With its checksum, or the script would keep it from Java.
     bash("cksum <'" + made + "' >'" + made + ".sum'");
@@ -377,6 +381,17 @@ class ScriptTest {
 
     assertThat(run.exit()).as(run.err()).isZero();
     assertThat(ScriptHomes.archive(script)).isNotEmptyFile();
+  }
+
+  @Test
+  void aCopyOfTheInstallationGetsAClassArchiveOfItsOwn() throws IOException, InterruptedException {
+    String copy = "'a \"copy\" \\ü'";
+    Run first = bash("cp -a home %1$s && %1$s/kringle --version".formatted(copy));
+    Run second = bash("KRINGLE_JAVA_OPTS=-Xshare:on %s/kringle --version".formatted(copy));
+
+    assertThat(first.err()).startsWith("kringle: writing a class archive");
+    assertThat(second.exit()).as(second.err()).isZero();
+    assertThat(second.err()).isEmpty();
   }
 
   @Test

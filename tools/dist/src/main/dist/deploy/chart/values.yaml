@@ -20,8 +20,8 @@ storage:
   size: 10Gi
   class: ""
 
-# Leave half of the memory for RocksDB and the page cache.
-javaOptions: -Xmx512m
+# The heap follows the memory limit. If you set -Xmx here, leave half of the memory for RocksDB and the page cache.
+javaOptions: ""
 resources:
   requests: {cpu: "1", memory: 1Gi}
   limits: {memory: 1Gi}

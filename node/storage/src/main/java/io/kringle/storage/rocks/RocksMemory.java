@@ -4,9 +4,12 @@ import static io.kringle.common.SettingRules.require;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.kringle.common.HeapShares;
+import io.kringle.common.io.Logs;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.storage.StorageOptions;
 import java.lang.management.ManagementFactory;
+import java.util.Optional;
+import org.slf4j.Logger;
 
 /**
  * The memory limits of RocksDB. A limit of 0 follows the memory that the process may use.
@@ -16,12 +19,16 @@ import java.lang.management.ManagementFactory;
  *     about eight while its disk is behind
  */
 public record RocksMemory(long cacheBytes, long memtableBytes) {
+  private static final Logger LOG = Logs.get(RocksMemory.class);
   private static final long MIN_BYTES = 1L << 20;
   private static final long MAX_CACHE = 1L << 40;
   private static final long MAX_MEMTABLE = 1L << 30;
 
   /** The least that a node chooses by itself. */
   static final RocksMemory SMALL = new RocksMemory(64 << 20, 16 << 20);
+
+  /** For the JVM, socket buffers and {@link #SMALL}. The launcher leaves as much. */
+  private static final long MIN_OUTSIDE_HEAP = 320 << 20;
 
   /** The shares of the memory outside the heap. Most of it is left to the page cache. */
   private static final int CACHE_DIVISOR = 32;
@@ -57,9 +64,22 @@ public record RocksMemory(long cacheBytes, long memtableBytes) {
         ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
             ? system.getTotalMemorySize()
             : 0;
+    shortage(HeapShares.maxHeapBytes(), totalBytes).ifPresent(LOG::warn);
     return options
         .settings(RocksMemory.class)
         .fittedTo(totalBytes - HeapShares.maxHeapBytes(), options.reserveBytes());
+  }
+
+  /** Returns a warning if the system would kill a node whose heap and caches are full. */
+  static Optional<String> shortage(long heapBytes, long totalBytes) {
+    long neededBytes = heapBytes + MIN_OUTSIDE_HEAP;
+    return totalBytes == 0 || neededBytes <= totalBytes
+        ? Optional.empty()
+        : Optional.of(
+            ("this process may use only %d MiB of memory, but a node with a heap of %d MiB needs"
+                    + " %d MiB, so the system may kill it under load: raise the memory limit, or"
+                    + " lower the heap (-Xmx)")
+                .formatted(totalBytes >> 20, heapBytes >> 20, neededBytes >> 20));
   }
 
   /** Replaces each 0, given the memory outside the heap and the reserve of the disk. */

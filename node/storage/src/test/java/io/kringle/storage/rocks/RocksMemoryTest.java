@@ -26,4 +26,11 @@ final class RocksMemoryTest {
     RocksMemory configured = new RocksMemory(MIB, 2 * MIB);
     assertThat(configured.fittedTo(4_096 * MIB, 128 * MIB)).isEqualTo(configured);
   }
+
+  @Test
+  void aHeapThatLeavesTooLittleOfTheMemoryIsReported() {
+    assertThat(RocksMemory.shortage(512L << 20, 1_024L << 20)).isEmpty();
+    assertThat(RocksMemory.shortage(512L << 20, 512L << 20).orElseThrow())
+        .contains("only 512 MiB", "needs 832 MiB", "-Xmx");
+  }
 }
