@@ -2,6 +2,7 @@ package io.kringle.cli.security;
 
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.common.io.ListenFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.transport.identity.Invitation;
 import io.kringle.transport.identity.RingKey;
@@ -75,7 +76,8 @@ final class RingKeyInviteCommand implements Runnable {
             "the invitation expired after admitting %d of %d machines".formatted(issued, uses));
       }
     } catch (IOException unusable) {
-      throw CommandFailure.failed("cannot listen on " + address + ": " + unusable.getMessage());
+      throw CommandFailure.failed(
+          "cannot listen on " + address + ": " + ListenFailures.explain(unusable));
     }
   }
 

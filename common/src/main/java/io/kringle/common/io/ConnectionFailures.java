@@ -58,6 +58,9 @@ public final class ConnectionFailures {
       "the TLS connection has failed: read the log of the other side, and check that no proxy"
           + " alters the traffic";
 
+  /** The epoll transport puts its system call and error number before the cause. */
+  static final String EPOLL_PREFIX = "^\\w+\\(\\.\\.\\) failed[^:]*: ";
+
   private static final int MAX_CAUSES = 16;
 
   /** The first rule that matches any cause decides, so specific rules come first. */
@@ -123,8 +126,7 @@ public final class ConnectionFailures {
             .map(Throwable::getMessage)
             .filter(Objects::nonNull)
             .reduce((outer, inner) -> inner)
-            // The epoll transport puts its system call and error number before the cause.
-            .map(text -> text.replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", ""))
+            .map(text -> text.replaceFirst(EPOLL_PREFIX, ""))
             .map(text -> " (" + text.replaceAll("\\p{Cntrl}", " ") + ")")
             .orElse("");
     return "the connection failed" + detail + ": see the log of the node at this address";

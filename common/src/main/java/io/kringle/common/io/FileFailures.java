@@ -49,6 +49,14 @@ public final class FileFailures {
         || translatedFullDisk().filter(message::contains).isPresent();
   }
 
+  /** Returns the part of a message that tells an operator how to let this process use a file. */
+  public static String accessAdvice() {
+    // The JDK reports "?" for a user id without a name, as in some containers.
+    String user = System.getProperty("user.name", "?");
+    return "give %s access with chown or chmod"
+        .formatted(user.equals("?") ? "the user of this process" : "the user " + user);
+  }
+
   private static Optional<String> translatedFullDisk() {
     if (!ALWAYS_FULL.exists()) {
       return Optional.empty();
@@ -68,7 +76,7 @@ public final class FileFailures {
     if (failure instanceof NoSuchFileException) {
       return "there is no file " + file;
     } else if (failure instanceof AccessDeniedException) {
-      return "permission denied for " + file;
+      return "permission denied for " + file + "; " + accessAdvice();
     } else if (failure instanceof FileAlreadyExistsException) {
       return file + " already exists";
     } else if (failure instanceof NotDirectoryException) {

@@ -40,7 +40,8 @@ class FileFailuresTest {
   @Test
   void putsIntoWordsWhatOnlyTheClassTells() {
     assertThat(FileFailures.explain(new AccessDeniedException("a")))
-        .isEqualTo("permission denied for a");
+        .startsWith("permission denied for a; give ")
+        .endsWith("access with chown or chmod");
     assertThat(FileFailures.explain(new NoSuchFileException("a"))).isEqualTo("there is no file a");
   }
 }

@@ -4,6 +4,7 @@ import io.kringle.auth.AuthFailureLog;
 import io.kringle.auth.Authenticator;
 import io.kringle.common.DescriptorShares;
 import io.kringle.common.HeapShares;
+import io.kringle.common.io.ListenFailures;
 import io.kringle.common.io.Logs;
 import io.kringle.http.route.BodyReader;
 import io.kringle.http.route.ProblemException;
@@ -65,7 +66,7 @@ public final class HttpFrontend implements Frontend {
                 Throwable cause = ProblemException.unwrap(failure);
                 throw new IllegalStateException(
                     "cannot serve HTTP on %s:%d (--http, kringle.http): %s"
-                        .formatted(settings.host(), settings.port(), cause.getMessage()),
+                        .formatted(settings.host(), settings.port(), ListenFailures.explain(cause)),
                     cause);
               }
               return Optional.of(server);

@@ -2,6 +2,7 @@ package io.kringle.auth;
 
 import io.kringle.common.BoundedMap;
 import io.kringle.common.access.Grant;
+import io.kringle.common.io.FileFailures;
 import io.kringle.spi.FrontendContext;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -73,7 +74,8 @@ public final class Authenticator {
     try {
       return LocalToken.in(data);
     } catch (IOException e) {
-      throw new IllegalArgumentException("cannot use the node's local token: " + e.getMessage(), e);
+      throw new IllegalArgumentException(
+          "cannot use the node's local token: " + FileFailures.explain(e), e);
     }
   }
 

@@ -6,6 +6,7 @@ import io.kringle.StoreEntry;
 import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
 import io.kringle.common.access.Grant;
+import io.kringle.common.io.FileFailures;
 import io.kringle.spi.FrontendContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ public final class Tokens {
       return new Tokens(store, initial);
     } catch (IOException unusable) {
       throw new IllegalArgumentException(
-          "cannot read the initial tokens: " + unusable.getMessage(), unusable);
+          "cannot read the initial tokens: " + FileFailures.explain(unusable), unusable);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.kringle.grpc.runtime;
 
+import io.kringle.common.io.ListenFailures;
 import io.kringle.grpc.GrpcSettings;
 import io.kringle.spi.Frontend;
 import io.kringle.spi.FrontendContext;
@@ -32,14 +33,10 @@ public final class GrpcFrontend implements Frontend {
     try {
       return CompletableFuture.completedFuture(Optional.of(GrpcGateway.start(context, settings)));
     } catch (IOException | IllegalArgumentException failure) {
-      Throwable cause = failure.getCause();
       return CompletableFuture.failedFuture(
           new IllegalStateException(
-              "cannot serve gRPC on %s (--grpc, kringle.grpc): %s%s"
-                  .formatted(
-                      settings.listen().get(),
-                      failure.getMessage(),
-                      cause == null ? "" : ": " + cause.getMessage()),
+              "cannot serve gRPC on %s (--grpc, kringle.grpc): %s"
+                  .formatted(settings.listen().get(), ListenFailures.explain(failure)),
               failure));
     }
   }

@@ -9,6 +9,7 @@ import io.grpc.ServerCredentials;
 import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Pem;
 import io.kringle.common.io.TextInput;
 import io.kringle.grpc.GrpcSettings;
@@ -16,13 +17,12 @@ import io.kringle.grpc.Ipv4Range;
 import io.kringle.grpc.mesh.MeshAddress;
 import io.kringle.ring.Endpoint;
 import java.io.File;
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,8 +116,24 @@ final class MeshSecurity {
     return settings.isSecured()
         ? TlsServerCredentials.create(
             certificates(settings.tls().certificates().orElseThrow()),
-            new File(settings.tls().key().orElseThrow()))
+            key(settings.tls().key().orElseThrow(), settings.tls().certificates().orElseThrow()))
         : InsecureServerCredentials.create();
+  }
+
+  private static File key(String name, String certificates) throws IOException {
+    try {
+      PublicKey publicKey = Pem.certificates(Path.of(certificates)).get(0).getPublicKey();
+      if (!Pem.isPair(Pem.privateKey(TextInput.read(Path.of(name)), publicKey), publicKey)) {
+        throw new IllegalArgumentException("the key does not match the certificate");
+      }
+      return new File(name);
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException unusable) {
+      throw unusable(name, unusable);
+    }
+  }
+
+  private static IOException unusable(String name, Exception why) {
+    return new IOException("cannot use " + name + ": " + FileFailures.explain(why), why);
   }
 
   /** gRPC may parse the file only long after the start, and may skip an incomplete certificate. */
@@ -125,8 +141,8 @@ final class MeshSecurity {
     try {
       Pem.certificates(Path.of(name));
       return new File(name);
-    } catch (CertificateException unusable) {
-      throw new IOException("cannot use " + name + ": " + unusable.getMessage(), unusable);
+    } catch (IOException | CertificateException unusable) {
+      throw unusable(name, unusable);
     }
   }
 
@@ -145,10 +161,11 @@ final class MeshSecurity {
   Metadata callHeaders() throws IOException {
     Metadata headers = new Metadata();
     if (settings.tls().tokenFile().isPresent()) {
-      try (InputStream file = new FileInputStream(settings.tls().tokenFile().get())) {
-        String token =
-            new String(TextInput.of(file).readAllBytes(), StandardCharsets.US_ASCII).strip();
-        headers.put(AUTHORIZATION, BEARER + token);
+      String name = settings.tls().tokenFile().get();
+      try {
+        headers.put(AUTHORIZATION, BEARER + TextInput.read(Path.of(name)).strip());
+      } catch (IOException unreadable) {
+        throw unusable(name, unreadable);
       }
     }
     return headers;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import io.kringle.common.io.AtomicFile;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
 import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.mesh.MeshAddress;
@@ -47,7 +48,7 @@ final class NeighbourFile {
           }
         }
       } catch (IOException | IllegalArgumentException damaged) {
-        LOG.warn("ignoring the rest of {}: {}", file.orElseThrow(), damaged.toString());
+        LOG.warn("ignoring the rest of {}: {}", file.orElseThrow(), FileFailures.explain(damaged));
       }
     }
     return found;
@@ -64,7 +65,8 @@ final class NeighbourFile {
           neighbours.stream().map(n -> n.name() + " " + n.target() + "\n").collect(joining());
       AtomicFile.write(file.get(), lines.getBytes(UTF_8));
     } catch (IOException failure) {
-      LOG.warn("cannot store the mesh neighbours in {}: {}", file.get(), failure.toString());
+      LOG.warn(
+          "cannot store the mesh neighbours in {}: {}", file.get(), FileFailures.explain(failure));
     }
   }
 }

@@ -1,11 +1,11 @@
 package io.kringle.http.server;
 
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.OptionalSslHandler;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -45,12 +45,10 @@ public final class Tls {
   }
 
   private static String explain(PemFiles files, Exception e) {
-    String reason = e.getMessage();
-    if (e instanceof FileSystemException unreadable) {
-      reason = unreadable.getFile() + " is missing or unreadable";
-    } else if (e instanceof SSLException) {
-      reason = "each certificate in the file must be followed by that of its issuer";
-    }
+    String reason =
+        e instanceof SSLException
+            ? "each certificate in the file must be followed by that of its issuer"
+            : FileFailures.explain(e);
     return "cannot load the certificate %s with the key %s: %s"
         .formatted(files.chain(), files.key(), reason);
   }

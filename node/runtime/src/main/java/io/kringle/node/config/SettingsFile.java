@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigIncludeContext;
 import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
+import io.kringle.common.io.FileFailures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -119,9 +120,6 @@ final class SettingsFile {
   }
 
   private static String text(Path file) {
-    if (!Files.isReadable(file) || Files.isDirectory(file)) {
-      throw new IllegalArgumentException("cannot read the configuration file " + file);
-    }
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);
       if (bytes.length > MAX_BYTES) {
@@ -134,7 +132,7 @@ final class SettingsFile {
           "the configuration file " + file + " is not UTF-8", notText);
     } catch (IOException unreadable) {
       throw new IllegalArgumentException(
-          "cannot read the configuration file " + file + ": " + unreadable.getMessage(),
+          "cannot read the configuration file " + file + ": " + FileFailures.explain(unreadable),
           unreadable);
     }
   }

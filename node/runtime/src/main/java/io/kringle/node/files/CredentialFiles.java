@@ -8,6 +8,7 @@ import io.kringle.transport.identity.Credentials;
 import io.kringle.transport.identity.Revocation;
 import io.kringle.transport.identity.SigningKey;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -145,8 +146,13 @@ final class CredentialFiles {
 
   private static KringleException unusable(Path file, Exception why) {
     return ApiFailures.cannotStart(
-        "cannot use the certificate %s: %s; replace it with the output of 'kringle ring-key admit'"
-            .formatted(file, FileFailures.explain(why)),
+        "cannot use the certificate %s: %s%s"
+            .formatted(
+                file,
+                FileFailures.explain(why),
+                why instanceof AccessDeniedException
+                    ? ""
+                    : "; replace it with the output of 'kringle ring-key admit'"),
         why);
   }
 

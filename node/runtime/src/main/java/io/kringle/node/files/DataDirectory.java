@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -55,6 +58,9 @@ public final class DataDirectory implements AutoCloseable {
   private static final String RECORDS = "records";
   private static final String LOCK = "lock";
   private static final String SCRATCH = "scratch";
+  private static final String ANOTHER_DIRECTORY =
+      "kringle.data (--data) must name a writable directory, which a systemd unit must also list"
+          + " in ReadWritePaths";
   private static final Logger LOG = Logs.get(DataDirectory.class);
   private static final Set<StandardOpenOption> LOCK_OPTIONS =
       EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -81,6 +87,7 @@ public final class DataDirectory implements AutoCloseable {
     FileChannel lock = lock(path);
     try {
       delete(path.resolve(SCRATCH));
+      requireAccess(path.resolve(RECORDS));
       closeToOthers(path);
       syncCopiedFiles(path);
       IdentityFile file = new IdentityFile(path);
@@ -139,21 +146,52 @@ public final class DataDirectory implements AutoCloseable {
   private static FileChannel lock(Path path) {
     FileChannel channel;
     if (Files.exists(path) && !Files.isDirectory(path)) {
-      throw refusal(path, "is not a directory");
+      throw refusal(path, "is not a directory: remove the file, or choose another directory");
     }
     try {
       PrivateFiles.createDirectory(path);
       Path file = path.resolve(LOCK);
       channel = FileChannel.open(file, LOCK_OPTIONS, PrivateFiles.attributes(file));
+    } catch (FileAlreadyExistsException inTheWay) {
+      throw refusal(
+          path,
+          "cannot be created, because %s is a file or a broken link: remove it, or choose another directory"
+              .formatted(inTheWay.getFile()));
     } catch (IOException unwritable) {
-      throw NodeFiles.failure("cannot write to the data directory " + path, unwritable);
+      throw ApiFailures.cannotStart(
+          "cannot write to the data directory %s: %s; %s"
+              .formatted(path, FileFailures.explain(unwritable), ANOTHER_DIRECTORY),
+          unwritable);
     }
     if (!tryLock(path, channel)) {
-      KringleException inUse = refusal(path, "is in use by another node");
+      KringleException inUse =
+          refusal(
+              path, "is in use by another node: stop that node, or give each its own directory");
       closeQuietly(channel, inUse);
       throw inUse;
     }
     return channel;
+  }
+
+  /**
+   * Rejects records that another user has written, as after one start as root. The storage engine
+   * would find only some of them at the start, and the others when it needs them.
+   */
+  private static void requireAccess(Path records) {
+    if (!Files.isDirectory(records)) {
+      return;
+    }
+    try (Stream<Path> files = Files.list(records)) {
+      Optional<Path> denied =
+          Stream.concat(Stream.of(records), files.filter(Files::isRegularFile))
+              .filter(file -> !Files.isReadable(file) || !Files.isWritable(file))
+              .findFirst();
+      if (denied.isPresent()) {
+        throw new AccessDeniedException(denied.get().toString());
+      }
+    } catch (IOException | UncheckedIOException denied) {
+      throw NodeFiles.failure("cannot use the records in " + records, denied);
+    }
   }
 
   /** An operator may have just copied the key, the certificate and the settings here. */

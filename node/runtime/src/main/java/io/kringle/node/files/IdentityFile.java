@@ -39,7 +39,7 @@ final class IdentityFile {
   }
 
   private JsonNode json() throws IOException {
-    return JSON.readTree(file.toFile());
+    return JSON.readTree(Files.readAllBytes(file));
   }
 
   /** Returns whether the records belong to an earlier incarnation and have to be moved aside. */

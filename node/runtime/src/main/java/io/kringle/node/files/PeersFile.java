@@ -1,5 +1,6 @@
 package io.kringle.node.files;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -41,14 +42,16 @@ public final class PeersFile {
     }
     try {
       List<RememberedPeers.Remembered> peers = new ArrayList<>();
-      for (JsonNode peer : JSON.readTree(file.toFile())) {
+      for (JsonNode peer : JSON.readTree(Files.readAllBytes(file))) {
         peers.add(read(peer));
       }
       return new RememberedPeers(peers);
-    } catch (IOException | IllegalArgumentException unreadable) {
-      LOG.warn("ignoring unreadable {}: {}", file, unreadable.getClass().getSimpleName());
-      return new RememberedPeers();
+    } catch (JsonProcessingException | IllegalArgumentException corrupt) {
+      LOG.warn("ignoring unreadable {}: it is corrupt, and the node will write it anew", file);
+    } catch (IOException unreadable) {
+      LOG.warn("ignoring unreadable {}: {}", file, FileFailures.explain(unreadable));
     }
+    return new RememberedPeers();
   }
 
   /** Replaces the content of the file. */

@@ -3,6 +3,7 @@ package io.kringle.node.files;
 import io.kringle.KringleException;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.HeapShares;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
@@ -62,7 +63,7 @@ public record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers 
     try {
       return open(data, options);
     } catch (IOException unreadable) {
-      String reason = String.valueOf(unreadable.getMessage());
+      String reason = FileFailures.explain(unreadable);
       throw ApiFailures.cannotStart(reason, new StorageFailedException(reason, unreadable));
     }
   }

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.DescriptorShares;
 import io.kringle.common.Result;
+import io.kringle.common.io.ListenFailures;
 import io.kringle.node.NodeStack;
 import io.kringle.node.Schemas;
 import io.kringle.node.config.NodeConfig;
@@ -224,9 +225,10 @@ final class ProcessNode implements NodeInstance {
       return bound.thenApply(this::spawn).toCompletableFuture().join();
     } catch (CompletionException failed) {
       storage.close();
-      Throwable cause = failed.getCause() == null ? failed : failed.getCause();
       throw ApiFailures.cannotStart(
-          "cannot listen on " + listen + ": " + cause.getMessage(), failed);
+          "cannot listen on %s (--listen, kringle.listen): %s"
+              .formatted(listen, ListenFailures.explain(failed)),
+          failed);
     }
   }
 

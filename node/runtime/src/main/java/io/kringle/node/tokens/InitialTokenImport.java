@@ -47,7 +47,7 @@ public final class InitialTokenImport {
     try {
       return data.isPresent() ? InitialTokens.in(data.get()) : InitialTokens.NONE;
     } catch (IOException unusable) {
-      LOG.warn("cannot read the initial tokens: {}", unusable.getMessage());
+      LOG.warn("cannot read the initial tokens: {}", FileFailures.explain(unusable));
       return InitialTokens.NONE;
     }
   }

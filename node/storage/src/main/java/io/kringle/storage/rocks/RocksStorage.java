@@ -4,6 +4,7 @@ import io.kringle.Durability;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.common.io.DaemonThreads;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.SyncedFiles;
 import io.kringle.replication.Integrity;
 import io.kringle.replication.Reads;
@@ -214,7 +215,8 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
       }
     } catch (IOException e) {
       tables.close();
-      throw new IOException("storage directory " + directory + " cannot be written: " + e, e);
+      throw new IOException(
+          "storage directory " + directory + " cannot be written: " + FileFailures.explain(e), e);
     }
     RocksStorage storage = new RocksStorage(directory, tables, marker, deleted, options);
     storage.syncs.start();

@@ -2,6 +2,7 @@ package io.kringle.storage.rocks;
 
 import io.kringle.Durability;
 import io.kringle.common.Bytes;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.SyncedFiles;
 import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.StorageOptions;
@@ -94,7 +95,7 @@ final class RocksTables implements AutoCloseable {
       NativeLibrary.load(directory);
     } catch (IOException e) {
       throw new IOException(
-          "storage directory " + directory + " cannot be created or written: " + e, e);
+          "storage directory " + directory + " cannot be used: " + FileFailures.explain(e), e);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.kringle.peers.runtime;
 
 import io.kringle.KringleException;
+import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
 import io.kringle.peers.protocol.PeerDirectory.Entry;
 import java.io.IOException;
@@ -52,7 +53,7 @@ final class PeerStore {
       file.write(change.entries());
       change.written().complete(null);
     } catch (IOException failure) {
-      String reason = "cannot store the remembered peers: " + failure;
+      String reason = "cannot store the remembered peers: " + FileFailures.explain(failure);
       LOG.warn(reason);
       change
           .written()
