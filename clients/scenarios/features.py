@@ -405,14 +405,16 @@ def writes_take_effect_once_although_their_replies_are_lost(t):
         return (command.state or 0) + 1
 
     t.ring.entities(t.name).host(add)
+    # Versions begin at 1, except in a restored ring.
+    first = t.ring.map(t.name).put("first", 1)
     for request in ("counters", "topics", "queues", "entities", "leases", "transactions", "work"):
         relay.lose_reply("POST /v1/" + request)
     for request in ("PUT /v1/kv", "DELETE /v1/kv", "GET /v1/kv"):
         relay.lose_reply(request)
     equal([records.increment("n"), records.get("n")], [1, 1])
-    equal([records.put("k", 1, if_absent=True), records.delete("k")], [1, True])
+    equal([records.put("k", 1, if_absent=True), records.delete("k")], [first, True])
     ring.transaction(lambda transaction: transaction.put(records, "t", 1))
-    equal(records.get_record("t")["version"], 1)
+    equal(records.get_record("t")["version"], first)
     equal([ring.topic(t.name).publish(each) for each in "ab"], [1, 2])
     equal([ring.entities(t.name).ask("k", 1) for _ in range(2)], [1, 2])
     assert ring.lease(t.name).is_held()
