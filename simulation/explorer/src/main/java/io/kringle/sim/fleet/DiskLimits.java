@@ -60,8 +60,21 @@ public final class DiskLimits {
 
   boolean mayLoseDisk(SimulatedMachine machine, List<SimulatedMachine> all) {
     List<Peer> left = left(machine, all);
-    return arcsOf(machine, all)
-        .allMatch(arc -> isMajority(arc.members().stream().filter(left::contains).count(), arc));
+    return arcsOf(machine, all).allMatch(arc -> isMajority(intactMembers(arc, left).size(), arc));
+  }
+
+  private List<Peer> intactMembers(ArcStatus arc, List<Peer> left) {
+    return arc.members().stream()
+        .filter(member -> left.contains(member) && !mayHaveForgotten(member, arc))
+        .toList();
+  }
+
+  /** A node that has forgotten a whole replica reports no problem, and needs a leader to get it. */
+  private boolean mayHaveForgotten(Peer member, ArcStatus arc) {
+    NodeStack node = latest.get(member.endpoint());
+    return offsets.containsKey(member.endpoint())
+        && (node == null
+            || node.records().arcs().stream().noneMatch(own -> own.arc().overlaps(arc.arc())));
   }
 
   /**
@@ -79,9 +92,7 @@ public final class DiskLimits {
   }
 
   private boolean isRecognised(DirectoryBackup copy, ArcStatus arc, List<Peer> left) {
-    List<Peer> others = new ArrayList<>(arc.members());
-    others.remove(copy.owner());
-    others.retainAll(left);
+    List<Peer> others = intactMembers(arc, left);
     long knowing = others.stream().filter(other -> knowsMoreThan(copy, other)).count();
     long unknowing = arc.members().size() - 1 - knowing;
     return isMajority(others.size(), arc) && !isMajority(unknowing + 1, arc);
