@@ -4,7 +4,7 @@ package io.kringle;
 public enum OnStop {
   /**
    * Hands its records and blobs over to the other nodes. If it starts again, it receives its share
-   * anew. The default for a node whose records end with its process.
+   * again. The default for a node whose records end with its process.
    */
   LEAVE,
 

@@ -66,7 +66,7 @@ public final class ChangeHistory {
 
   /**
    * The clock takes a jump of the time of day for a suspension, and leaps. Recent changes would
-   * then pass for old ones, so the history begins anew.
+   * then pass for old ones, so the history begins again.
    */
   private long clock() {
     long now = world.clock();

@@ -47,7 +47,7 @@ public final class PeersFile {
       }
       return new RememberedPeers(peers);
     } catch (JsonProcessingException | IllegalArgumentException corrupt) {
-      LOG.warn("ignoring unreadable {}: it is corrupt, and the node will write it anew", file);
+      LOG.warn("ignoring unreadable {}: it is corrupt, and the node will write it again", file);
     } catch (IOException unreadable) {
       LOG.warn("ignoring unreadable {}: {}", file, FileFailures.explain(unreadable));
     }
