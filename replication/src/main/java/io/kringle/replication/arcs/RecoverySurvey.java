@@ -43,7 +43,7 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
         group.replica.log.last(),
         group.replica.log.lastTerm(),
         group.replica.hasAllRecords() && group.replica.log.last() >= group.replica.copied(),
-        group.replica.recordsIndex(),
+        group.replica.age(),
         group.replica.integrity(),
         group.replica.isBroken());
   }
@@ -173,7 +173,7 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
     return own.complete()
         && hasRecords(held)
         && isOther
-        && held.generation() > own.generation()
+        && held.age().generation() > own.generation()
         && !held.range().covers(own.range());
   }
 
@@ -200,14 +200,19 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
     if (isSameArc && held.complete() && own.complete()) {
       return isAhead(held, own);
     }
-    if (!isSameArc || held.generation() != own.generation()) {
-      return held.generation() > own.generation();
+    if (!isSameArc || rank(held) != rank(own)) {
+      return rank(held) > rank(own);
     }
-    return held.complete() || (!own.complete() && held.recordsIndex() > own.recordsIndex());
+    return held.complete() || (!own.complete() && held.age().index() > own.age().index());
+  }
+
+  /** A snapshot brings its configuration at once, but that does not make the old records newer. */
+  private static long rank(ReplicaInfo held) {
+    return hasRecords(held) ? held.age().generation() : held.generation();
   }
 
   private static boolean hasRecords(ReplicaInfo held) {
-    return held.complete() || held.recordsIndex() > 0;
+    return held.complete() || held.age().index() > 0;
   }
 
   /** Raft, section 5.4.1. */

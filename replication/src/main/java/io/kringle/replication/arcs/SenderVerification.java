@@ -234,7 +234,7 @@ public final class SenderVerification {
       // Only a leader shows that the new lineage still has the data.
       group.superseded();
     } else if (fence.isPresent()
-        && !group.replica.isInstalling()
+        && group.replica.hasOwnHistory()
         && fence.get().mayLack(group.replica.lastApplied())) {
       group.setAsideLostWrites(OptionalLong.of(fence.get().generation()));
     } else if (fence.isPresent()) {

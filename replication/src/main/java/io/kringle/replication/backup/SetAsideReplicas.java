@@ -79,7 +79,7 @@ public final class SetAsideReplicas {
             0,
             Optional.empty(),
             false,
-            node.unreadable.anyIn(range).isPresent(),
+            removed.isInstalling() || node.unreadable.anyIn(range).isPresent(),
             removed.integrity() == Integrity.DIVERGED ? removed.generation() : 0);
     batch.putMeta(number, Bytes.of(node.codec.encode(replica)));
     restore(number, replica);

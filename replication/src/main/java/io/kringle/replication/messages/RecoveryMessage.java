@@ -2,6 +2,7 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Ranges;
 import io.kringle.replication.Integrity;
+import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RecoveryFence;
@@ -34,8 +35,7 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
    * @param from the first id of its range, which ends before {@code to}
    * @param generation of its newest configuration
    * @param complete whether it has all records up to {@code lastIndex}
-   * @param recordsIndex the entry up to which it has records throughout its range, perhaps with
-   *     gaps; 0 if it has only the beginning of a snapshot, or nothing
+   * @param age of its records, without those of an unfinished snapshot
    * @param broken whether its disk has failed
    */
   record ReplicaInfo(
@@ -47,7 +47,7 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
       long lastIndex,
       long lastTerm,
       boolean complete,
-      long recordsIndex,
+      ArcMeta.Age age,
       Integrity integrity,
       boolean broken) {
     public ReplicaInfo {
@@ -55,7 +55,6 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
       Ranges.notNegative("a term", term);
       Ranges.notNegative("the last index", lastIndex);
       Ranges.notNegative("the last term", lastTerm);
-      Ranges.notNegative("an index", recordsIndex);
     }
 
     public Arc range() {

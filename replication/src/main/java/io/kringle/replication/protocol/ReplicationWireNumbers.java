@@ -199,6 +199,7 @@ public final class ReplicationWireNumbers {
         .addCarried(114, ArcMarks.class)
         .add(115, Configuration.class)
         .addCarried(116, ArcMeta.class)
+        .add(569, ArcMeta.Age.class)
         .addCarried(117, Entry.Noop.class)
         .addCarried(118, Entry.Rows.class)
         .addCarried(119, Entry.ChangeMembers.class)

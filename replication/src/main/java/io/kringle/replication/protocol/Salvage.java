@@ -206,7 +206,7 @@ public final class Salvage {
   /** Writes the unapplied rows, because a recovery treats the whole log as committed. */
   private void keepRecords(long arc, ArcMeta meta) {
     Arc range = meta.configuration().arc();
-    long[] index = {meta.installing() ? 0 : meta.applied()};
+    long[] index = {meta.applied()};
     copyLog(
         arc,
         meta.applied() + 1,
@@ -216,10 +216,13 @@ public final class Salvage {
             EntryWriter.write(rows, entry.index(), range, codec, batch);
           }
         });
+    ArcMeta.Age age =
+        meta.installing()
+            ? meta.kept()
+            : new ArcMeta.Age(meta.configuration().generation(), index[0]);
     putMeta(
         arc,
-        ArcMeta.keepingRecords(
-            meta.configuration(), meta.term(), index[0], meta.marks(), meta.time()));
+        ArcMeta.keepingRecords(meta.configuration(), meta.term(), age, meta.marks(), meta.time()));
     hasAllLogs = false;
   }
 

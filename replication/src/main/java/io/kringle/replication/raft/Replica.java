@@ -57,6 +57,7 @@ public final class Replica implements Journal.Writer {
   private long applied;
   private ArcMarks marks;
   private long copied;
+  private ArcMeta.Age kept;
   private @Nullable Runnable draft;
   private boolean installing;
   private Optional<String> cursor;
@@ -100,6 +101,7 @@ public final class Replica implements Journal.Writer {
     this.lease = new LeaseGrant(node.world);
     this.marks = meta.marks();
     this.copied = meta.copied();
+    this.kept = meta.kept();
     this.writeBack = new WriteBackTracker(this);
     this.term = RecoveryFence.termWithin(meta.configuration().generation(), meta.term());
     this.vote = meta.vote();
@@ -133,7 +135,8 @@ public final class Replica implements Journal.Writer {
         splits.all(),
         marks,
         clock.checkpoint(),
-        copied);
+        copied,
+        kept);
   }
 
   /** Returns the applied range, so that all replicas switch ranges at the same entry. */
@@ -374,6 +377,11 @@ public final class Replica implements Journal.Writer {
 
   /** Whether a log that is committed up to an index is known to have all writes committed here. */
   public boolean isCoveredBy(long index, List<TermStart> starts) {
+    if (installing && index < log.base()) {
+      // A new leader may offer an earlier snapshot than its predecessor.
+      return index >= kept.index()
+          && TermStart.termAt(index, starts).equals(TermStart.termAt(index, log.termsUpTo(index)));
+    }
     long last = Math.min(index, everCommitted());
     // An arc that waits for a merge still commits the entries of its elections.
     return last >= log.base()
@@ -418,15 +426,9 @@ public final class Replica implements Journal.Writer {
     copied = Math.max(copied, index);
   }
 
-  /**
-   * Returns the entry up to which the records and the log cover the whole range, perhaps with gaps;
-   * 0 if the replica has only the beginning of a snapshot, or nothing.
-   */
-  public long recordsIndex() {
-    if (installing) {
-      return log.base() == 0 ? copied : 0;
-    }
-    return log.last();
+  /** Returns the age of the records and the log. A snapshot counts only once it is complete. */
+  public ArcMeta.Age age() {
+    return installing ? kept : new ArcMeta.Age(generation(), log.last());
   }
 
   /** Whether the replica has records, or an unapplied entry that may write one. */
@@ -435,9 +437,17 @@ public final class Replica implements Journal.Writer {
         || hasRowsAfter(applied, log.last());
   }
 
-  /** Whether the replica has rows for which its log accounts, rather than a snapshot to come. */
+  /** Whether the replica has rows that are more than the beginning of a snapshot, and a history. */
   public boolean hasOwnRows() {
-    return !installing && hasRows();
+    return hasOwnHistory() && hasRows();
+  }
+
+  /**
+   * Whether the log accounts for the records. It also does for those that a snapshot is replacing,
+   * because the snapshot's history was found to include them.
+   */
+  public boolean hasOwnHistory() {
+    return !installing || (log.base() > 0 && kept.index() > 0);
   }
 
   /** Adds the rows of the unapplied entries within a range to a batch that ends this log. */
@@ -477,6 +487,7 @@ public final class Replica implements Journal.Writer {
 
   /** Replaces all state with the header of a snapshot, whose records follow. */
   public void reset(SnapshotMessage.InstallSnapshot offer) {
+    kept = new ArcMeta.Age(age().generation(), Math.min(age().index(), offer.index()));
     installing = true;
     cursor = Optional.empty();
     offer.splits().forEach(splits::add);
@@ -498,6 +509,7 @@ public final class Replica implements Journal.Writer {
 
   public void installed() {
     installing = false;
+    kept = ArcMeta.Age.NONE;
     cursor = Optional.empty();
   }
 

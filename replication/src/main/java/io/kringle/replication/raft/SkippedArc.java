@@ -119,7 +119,7 @@ public record SkippedArc(long arc, ArcMeta meta) {
     return ArcMeta.keepingRecords(
         meta.configuration(),
         meta.term(),
-        sources.stream().mapToLong(Replica::recordsIndex).max().orElse(0),
+        sources.stream().mapToLong(source -> source.age().index()).max().orElse(0),
         sources.stream().map(Replica::marks).reduce(meta.marks(), ArcMarks::mergedWith),
         sources.stream().mapToLong(source -> source.clock.now()).min().orElse(0));
   }

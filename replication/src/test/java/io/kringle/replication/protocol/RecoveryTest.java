@@ -16,6 +16,7 @@ import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.arcs.RecoverySurvey;
 import io.kringle.replication.messages.RecoveryMessage;
+import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Arc;
@@ -234,7 +235,7 @@ class RecoveryTest {
             1,
             1,
             true,
-            1,
+            new ArcMeta.Age(group.replica.generation() + 1, 1),
             Integrity.INTACT,
             false);
 
@@ -297,7 +298,7 @@ class RecoveryTest {
             1,
             1,
             true,
-            1,
+            new ArcMeta.Age(generation, 1),
             Integrity.INTACT,
             false);
     cluster.lost =
@@ -333,7 +334,7 @@ class RecoveryTest {
             1,
             1,
             true,
-            1,
+            new ArcMeta.Age(own.generation(), 1),
             Integrity.DAMAGED,
             false);
     List<RecoverySurvey.Response> answers =

@@ -228,7 +228,8 @@ final class SenderVerificationTest {
             List.of(),
             now.marks(),
             now.time(),
-            0);
+            0,
+            ArcMeta.Age.NONE);
 
     ReplicationContext node = group.replica.node;
     RaftGroup read =

@@ -1,5 +1,6 @@
 package io.kringle.replication.messages.stored;
 
+import io.kringle.common.Ranges;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param marks as of {@code applied}
  * @param time a lower bound of the arc's clock
  * @param copied the records that came from other replicas may reflect the entries up to this index
+ * @param kept the age of the records that the snapshot has not replaced yet
  */
 public record ArcMeta(
     Configuration configuration,
@@ -34,8 +36,26 @@ public record ArcMeta(
     List<PastSplit> splits,
     ArcMarks marks,
     long time,
-    long copied)
+    long copied,
+    Age kept)
     implements Message {
+
+  /**
+   * How recent the records of a replica are. A recovery compares replicas by this.
+   *
+   * @param generation of the configuration under which they were written
+   * @param index the entry up to which they cover the whole range, perhaps with gaps; 0 if the
+   *     replica has only the beginning of a snapshot, or nothing
+   */
+  public record Age(long generation, long index) {
+    public static final Age NONE = new Age(0, 0);
+
+    public Age {
+      Ranges.notNegative("a generation", generation);
+      Ranges.notNegative("an index", index);
+    }
+  }
+
   public ArcMeta {
     terms = List.copyOf(terms);
     splits = List.copyOf(splits);
@@ -64,6 +84,13 @@ public record ArcMeta(
    */
   public static ArcMeta keepingRecords(
       Configuration configuration, long term, long index, ArcMarks marks, long time) {
+    return keepingRecords(
+        configuration, term, new Age(configuration.generation(), index), marks, time);
+  }
+
+  /** Does the same for records that may be older than the configuration. */
+  public static ArcMeta keepingRecords(
+      Configuration configuration, long term, Age kept, ArcMarks marks, long time) {
     return new ArcMeta(
         configuration,
         term,
@@ -77,7 +104,8 @@ public record ArcMeta(
         List.of(),
         marks,
         time,
-        index);
+        kept.index(),
+        kept);
   }
 
   /** Returns the metadata of a new replica that has all records, and an empty log after index. */
@@ -107,6 +135,7 @@ public record ArcMeta(
         splits,
         marks,
         time,
-        0);
+        0,
+        Age.NONE);
   }
 }
