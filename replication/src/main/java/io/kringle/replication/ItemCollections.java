@@ -215,6 +215,12 @@ public interface ItemCollections {
     }
 
     /**
+     * Makes the items of a collection fit together, when an operator recovers its arc from an
+     * incomplete replica. If the method throws, they stay as they are.
+     */
+    default void mend(IncompleteItems items) {}
+
+    /**
      * Returns the few items that remain when an operator deletes a suspended collection, such as a
      * counter that must never repeat a number. Any of the present items may be unreadable. If the
      * deletion is interrupted, the next leader calls this method again.

@@ -4,6 +4,7 @@ import io.kringle.common.Alarm;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.replication.CommandId;
+import io.kringle.replication.IncompleteItems;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.ItemPrefetcher;
@@ -169,6 +170,11 @@ final class RequestDispatcher<S extends ServiceState>
         .restorer
         .apply(item.key(), original)
         .map(restored -> restored.equals(original) ? item.value() : encode(restored));
+  }
+
+  @Override
+  public void mend(IncompleteItems items) {
+    definition.mender.accept(items);
   }
 
   @Override

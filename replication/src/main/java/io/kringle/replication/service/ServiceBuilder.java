@@ -3,6 +3,7 @@ package io.kringle.replication.service;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.CommandId;
+import io.kringle.replication.IncompleteItems;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.LeaderTerm;
@@ -43,6 +44,7 @@ public final class ServiceBuilder<S extends ServiceState> {
   BiFunction<String, Message, Optional<Message>> restorer = (key, item) -> Optional.of(item);
   BiFunction<StoredItems, Integer, Map<String, Message>> remainder =
       (items, recoveries) -> Collections.emptyMap();
+  Consumer<IncompleteItems> mender = items -> {};
   List<Id> fixed = List.of();
   Predicate<Id> isOwn = collection -> true;
   BiPredicate<StoredItems, LeaderTerm> isLoadedAtOnce = (items, term) -> false;
@@ -198,6 +200,15 @@ public final class ServiceBuilder<S extends ServiceState> {
    */
   public ServiceBuilder<S> onRestore(BiFunction<String, Message, Optional<Message>> restored) {
     restorer = restored;
+    return this;
+  }
+
+  /**
+   * Makes the items fit together, when an operator recovers their arc from an incomplete replica. A
+   * service needs this if one item counts or refers to others. It may read them all.
+   */
+  public ServiceBuilder<S> onIncompleteRecovery(Consumer<IncompleteItems> mend) {
+    mender = mend;
     return this;
   }
 

@@ -20,6 +20,7 @@ final class RowWritersTest {
 
   private static final Map<String, String> EXEMPT =
       Map.of(
+          "CollectionMender", "writes only to collections that have rows",
           "EntryWriter", "its callers are checked instead",
           "LedgerMender", "stores the heads of ledgers, which are no shards",
           "Salvage", "runs before the node starts and reads its shards");

@@ -61,6 +61,7 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
     node.onLeadershipChanged(handlers::leadershipChanged);
     node.onRowWritten(emptyShards::written);
 
+    server.groups.subjects.addMender(new CollectionMender(node, handlers)::mend);
     server.groups.subjects.addDuty(leader -> new CollectionLeader(leader, handlers, itemReader));
     server.onLeader(
         CollectionRequest.class,

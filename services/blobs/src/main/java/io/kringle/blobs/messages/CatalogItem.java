@@ -203,9 +203,10 @@ public sealed interface CatalogItem extends Message {
 
   /** The encoded manifest of a blob. It is an item of its own, because it never changes. */
   record StoredManifest(Bytes encoded) implements CatalogItem {
+    public static final String PREFIX = "m/";
 
     public static String key(BlobId id) {
-      return "m/" + id;
+      return PREFIX + id;
     }
   }
 

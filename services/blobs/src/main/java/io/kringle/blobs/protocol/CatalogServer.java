@@ -114,6 +114,7 @@ final class CatalogServer {
             .afterLoadingAtOnce(this::examineAll)
             .prefetch(CatalogLeader::prefetchState, CatalogLeader::prefetchItems)
             .prefetchOthers(this::prefetchRun)
+            .onIncompleteRecovery(CatalogTable::mend)
             .onRestore((key, item) -> restored(item))
             .start(node.services());
     catalog = new CatalogClient(leaders.client(), () -> node.ring().self(), node.world());

@@ -11,6 +11,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
 import io.kringle.common.Invariant;
+import io.kringle.replication.IncompleteItems;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.TokenCharges;
 import io.kringle.ring.Id;
@@ -133,6 +134,11 @@ final class CatalogTable {
 
   boolean isEmpty() {
     return entries.isEmpty();
+  }
+
+  /** An entry without its manifest would pass for a stored blob, so that no put could mend it. */
+  static void mend(IncompleteItems items) {
+    items.retainPairs(Entry.PREFIX, StoredManifest.PREFIX);
   }
 
   Optional<Bytes> manifest(BlobId id) {

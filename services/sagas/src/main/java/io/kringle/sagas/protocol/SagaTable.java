@@ -3,6 +3,7 @@ package io.kringle.sagas.protocol;
 import io.kringle.SagaState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.replication.IncompleteItems;
 import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.service.CollectionView;
@@ -90,6 +91,12 @@ final class SagaTable {
         .map(SagaRecord::name)
         .filter(name -> SagaClient.collection(name).equals(stored.id()))
         .findFirst();
+  }
+
+  /** Removes the sagas whose input is lost, and the payloads of lost sagas. */
+  static void mend(IncompleteItems items) {
+    items.retain(RECORD, id -> items.has(PAYLOAD + id + "/" + INPUT));
+    items.retain(PAYLOAD, rest -> items.has(RECORD + rest.substring(0, rest.indexOf('/'))));
   }
 
   /** Ids are in hexadecimal, so that keys have the same order in UTF-8 and in UTF-16. */

@@ -81,6 +81,7 @@ public final class Sagas implements Layer {
             .query(SagaMessage.ListSagas.class, SagaLeader::list)
             .query(SagaMessage.CountSagas.class, (leader, request) -> leader.counts())
             .longPoll(SagaMessage.AwaitSaga.class, SagaLeader::await)
+            .onIncompleteRecovery(SagaTable::mend)
             .describedAs(Sagas::describe)
             .start(node);
     this.client = new SagaClient(node.world(), leaders.client(), tasks);

@@ -269,6 +269,11 @@ public sealed interface TaskItem extends Message {
       return new Lane(first, next + 1, unknown);
     }
 
+    /** Returns a lane whose next follower comes after the one with this number. */
+    public Lane including(long number) {
+      return new Lane(first, Math.max(next, number + 1), unknown);
+    }
+
     public Lane turnOf(String task) {
       return new Lane(task, next, unknown);
     }

@@ -37,6 +37,11 @@ record Lanes(CollectionView items) {
     return task.lane().isEmpty() ? Optional.empty() : Optional.of(PartitionKeys.LANE + name(task));
   }
 
+  /** Returns the number of a follower within its lane. */
+  static long number(String followerKey) {
+    return Long.parseLong(followerKey.substring(PartitionKeys.FOLLOWER.length() + NAME), 16);
+  }
+
   /** Makes the dry run of {@link #leave}. */
   void prefetch(OpenTask task) {
     if (!task.task().lane().isEmpty()) {

@@ -128,6 +128,7 @@ public final class PartitionLeader implements ServiceState {
         .prefetch(PartitionState::prefetch, PartitionLeader::prefetchKeys)
         .describedAs(items -> new SuspendedPartition(items).describe())
         .keepOnDelete((items, recoveries) -> new SuspendedPartition(items).remainder())
+        .onIncompleteRecovery(PartitionMender::mend)
         .onRestore(PartitionLeader::restored);
   }
 
