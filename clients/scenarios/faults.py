@@ -85,19 +85,22 @@ def streams_continue_on_a_restored_ring(contexts):
 def _follow_restore(t):
     """Yields before the backup, before the loss of the ring, and before the application continues."""
     topic, records, worked, consumed = t.ring.topic(t.name), t.ring.map(t.name), queue.Queue(), set()
-    subscriptions = [topic.subscribe(), topic.subscribe(durable="d")]
+    relay, relayed = t.relayed()
+    subscriptions = [topic.subscribe(), topic.subscribe(durable="d"), relayed.topic(t.name).subscribe(durable="e")]
     topic.consume("g", lambda message: consumed.add(message.value))
     t.ring.queue(t.name).work(lambda task: worked.put(task.value))
     topic.publish(1)
     version = records.put("kept", 1)
-    equal([each.next().value for each in subscriptions], [1, 1])
+    equal([each.next().value for each in subscriptions], [1, 1, 1])
     yield
     topic.publish(2)
     records.put("lost", 2)
-    equal([each.next().value for each in subscriptions], [2, 2])
+    equal([each.next().value for each in subscriptions], [2, 2, 2])
     watch, lease = records.watch_prefix(), t.ring.lease(t.name, ttl=seconds(60))
     equal(_watched(watch, {}), {"kept": 1, "lost": 2})
     yield
+    # The clocks of the new machines may be behind.
+    relay.backdates_messages = True
     # These reuse the sequence number of the lost message, and pass it.
     for value in ("3", "4"):
         t.servers.call("POST", f"/v1/topics/{t.name}", value)

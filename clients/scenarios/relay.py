@@ -17,6 +17,7 @@ class Relay:
         self._doomed = []
         self.url = f"http://127.0.0.1:{self._server.getsockname()[1]}"
         self.page = None
+        self.backdates_messages = False
         threading.Thread(target=self._accept, daemon=True).start()
 
     def __enter__(self):
@@ -80,7 +81,7 @@ class Relay:
                     then()
                 if not data or allowance < 0:
                     return
-                client.sendall(data)
+                client.sendall(data.replace(b"\ntime: 20", b"\ntime: 19") if self.backdates_messages else data)
 
 
 def _receive(server):

@@ -73,6 +73,7 @@ export class Subscription<T> extends Feed<Message<T>> {
   readonly #codec: Codec<T>;
   #session: Session | undefined;
   #last: Message<T> | undefined;
+  #epoch: string | undefined;
   #unacknowledged: string | undefined;
 
   /** @internal */
@@ -102,7 +103,9 @@ export class Subscription<T> extends Feed<Message<T>> {
     this.position = this.#unacknowledged = event.id;
     if (event.type === "missed") throw missed(event);
     const next = new Message(this.#codec, event);
-    const last = this.#last;
+    // A later epoch reuses numbers, and its messages may get their time from a clock that is behind.
+    const last = event.fields.epoch === this.#epoch ? this.#last : undefined;
+    this.#epoch = event.fields.epoch;
     // A durable subscription resumes at its stored offset. The time tells a new topic of the same name apart.
     const isRepeated = this.#session && last && next.sequence <= last.sequence && next.time <= last.time;
     return isRepeated ? undefined : (this.#last = next);

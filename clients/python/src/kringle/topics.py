@@ -41,6 +41,7 @@ class Message(Delivery[T]):
         self.sequence = _sequence(event)
         self.attempt = int(event.fields.get("delivery", 1))
         self._time = event.fields["time"]
+        self._epoch = event.fields.get("epoch")
 
     @functools.cached_property
     def time(self) -> datetime.datetime:
@@ -89,9 +90,14 @@ class Subscription(Feed[Message[T]]):
                 return message
 
     def _is_repeated(self, message: Message[T]) -> bool:
-        """A durable subscription resumes at its stored offset. The time tells a new topic of the same name apart."""
+        """A durable subscription resumes at its stored offset. The time tells a new topic of the same name apart.
+
+        A later epoch reuses numbers, and its messages may get their time from a clock that is behind.
+        """
         last = self._last
-        return bool(self._session and last and message.sequence <= last.sequence and message.time <= last.time)
+        if not (self._session and last and message._epoch == last._epoch):
+            return False
+        return message.sequence <= last.sequence and message.time <= last.time
 
     def _acknowledge(self) -> None:
         if self._session and self._unacknowledged is not None:

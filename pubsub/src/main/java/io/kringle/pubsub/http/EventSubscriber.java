@@ -154,11 +154,13 @@ final class EventSubscriber implements TopicHandler, EpochListener, Assignee {
   private QueuedEvent event(TopicMessage message) {
     String delivery = options.group().isPresent() ? "delivery: " + message.delivery() + "\n" : "";
     EventId id = idOf(message.sequence());
+    String epochField = id.epoch() == epoch ? "" : "epoch: " + epoch + "\n";
     return QueuedEvent.payload(
         () ->
             "id: "
                 + id.text()
                 + "\n"
+                + epochField
                 + delivery
                 + "time: "
                 + message.time()
