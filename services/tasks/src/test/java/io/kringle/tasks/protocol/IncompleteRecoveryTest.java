@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -57,8 +58,8 @@ final class IncompleteRecoveryTest {
     };
   }
 
-  private TreeSet<String> allKeys() {
-    TreeSet<String> keys = new TreeSet<>(older.keySet());
+  private Set<String> allKeys() {
+    Set<String> keys = new TreeSet<>(older.keySet());
     keys.addAll(newer.keySet());
     return keys;
   }
