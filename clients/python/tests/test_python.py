@@ -19,13 +19,15 @@ import kringle
 import kringle.blocking
 
 FORKING = """
-import os, sys, kringle.blocking
+import contextlib, os, sys, kringle.blocking
 ring, name = kringle.blocking.connect(), sys.argv[1]
 ring.service(name).host(lambda call: os.getpid())
 messages = ring.topic(name).subscribe()
 with ring.lease(name) as lease:
     if (child := os.fork()) == 0:
         assert ring.service(name).call("k", 1) == os.getppid() and not lease.is_held
+        with contextlib.suppress(kringle.InvalidError):
+            print(next(messages))
         ring.topic(name).publish("from the child")
         ring.close()
         sys.exit()
@@ -37,6 +39,17 @@ with ring.lease(name) as lease:
     except kringle.LeaseTakenError:
         print("still held")
 ring.close()
+"""
+
+
+TERMINATING = """
+import os, signal, kringle.client
+with kringle.client.on_stop_signal(lambda: print("stopped", flush=True)):
+    if (child := os.fork()) == 0:
+        signal.raise_signal(signal.SIGTERM)
+        os._exit(0)
+    print(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))
+    signal.raise_signal(signal.SIGTERM)
 """
 
 
@@ -61,6 +74,11 @@ def with_ring(test: Callable[[kringle.Client, str], Awaitable[None]]) -> Callabl
 def test_a_forked_child_leaves_the_connections_and_leases_of_its_parent_alone() -> None:
     result = subprocess.run([sys.executable, "-c", FORKING, uuid.uuid4().hex], capture_output=True, timeout=60)
     assert (result.stdout, result.stderr) == (b"still held\n", b"")
+
+
+def test_sigterm_ends_a_child_of_a_running_client() -> None:
+    result = subprocess.run([sys.executable, "-c", TERMINATING], capture_output=True, timeout=60)
+    assert (result.stdout, result.returncode) == (b"-15\nstopped\n", 0)
 
 
 def test_a_stuck_handler_does_not_keep_the_process_alive() -> None:

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import abc
+import os
 from collections.abc import Generator
 from typing import Any, Generic, TypeVar
 
 from ._events import Event, EventStream, open_stream, reopen_stream
 from ._request import Request
 from ._transport import Runtime, Transport
-from .errors import KringleError
+from .errors import InvalidError, KringleError
 
 T = TypeVar("T")
 F = TypeVar("F", bound="Feed[Any]")
@@ -52,6 +53,8 @@ class Feed(abc.ABC, Generic[T]):
     async def _next_event(self) -> Event | None:
         """Returns None after it has reconnected."""
         await self._open()
+        if self._runtime and self._runtime.pid != os.getpid():
+            raise InvalidError("this stream belongs to the parent process: open another after the fork")
         try:
             if self._stream and (event := await self._stream.next()):
                 return event

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import contextvars
+import os
 import signal
 from collections.abc import Awaitable, Callable, Iterator
 from typing import Any, TypeVar, overload
@@ -207,16 +208,20 @@ class Client:
 
 @contextlib.contextmanager
 def on_stop_signal(stop: Callable[[], object]) -> Iterator[None]:
-    """Calls ``stop`` for the first SIGTERM or SIGINT. A second one has its usual effect."""
+    """Calls ``stop`` for the first SIGTERM or SIGINT. A second one has its usual effect, as has any in a child."""
 
     def restore() -> None:
         for number, handler in previous.items():
             signal.signal(number, handler)
 
-    def handle(*_: object) -> None:
+    def handle(number: int, _: object) -> None:
         restore()
-        stop()
+        if os.getpid() == pid:
+            stop()
+        else:
+            signal.raise_signal(number)
 
+    pid = os.getpid()
     previous = {number: signal.signal(number, handle) for number in (signal.SIGTERM, signal.SIGINT)}
     try:
         yield
