@@ -1,5 +1,6 @@
 """The scenarios that kill, stop or freeze processes. Each function is one, and gets a context for each library."""
 
+import collections
 import contextlib
 import queue
 import signal
@@ -207,38 +208,48 @@ def _revoke_token(t):
     equal([handled.get(timeout=TIMEOUT), subscriptions[1].next().value], ["task", "message"])
 
 
-def a_replaced_token_costs_no_running_task(contexts):
+def a_replaced_token_neither_cancels_nor_delays_work(contexts):
     together(len(contexts), lambda index: _replace_token(contexts[index]))
 
 
 def _replace_token(t):
-    old, begun, finish = _accepted_token(t), queue.Queue(), {"long": threading.Event(), "next": threading.Event()}
+    old, begun, finish = _accepted_token(t), queue.Queue(), collections.defaultdict(threading.Event)
     token_file, profile = t.servers.work / f"{t.name}.token", t.servers.work / f"{t.name}.profile"
     token_file.write_text(old["token"])
     profile.write_text(f"node = {t.url}\nca = {t.ca}\ntoken-file = {token_file.name}\n")
 
-    def handle(task):
-        begun.put(task)
-        finish[task.value].wait(TIMEOUT)
+    def handle(delivery):
+        finished = finish[delivery.value]
+        begun.put(delivery)
+        finished.wait(TIMEOUT)
 
     def begin(value):
         t.ring.queue(t.name).enqueue(value, max_attempts=1, attempt_timeout=seconds(TIMEOUT))
         return begun.get(timeout=TIMEOUT)
 
-    t.connect(str(profile)).queue(t.name).work(handle)
-    tasks = [begin("long")]
+    def status():
+        return t.servers.call("GET", f"/v1/queues/{t.name}").json()
+
+    rotated = t.connect(str(profile))
+    rotated.queue(t.name).work(handle, concurrency=2)
+    rotated.topic(t.name).consume("g", handle, ack_timeout=seconds(TIMEOUT))
+    t.ring.topic(t.name).publish("long")
+    running = [begun.get(timeout=TIMEOUT), begin("long")]
     token_file.write_text(_accepted_token(t)["token"])
     time.sleep(5 * t.servers.slowdown)
+    running.append(begin("next"))
+    equal([status()["running"], *(each.is_cancelled() for each in running)], [2, False, False, False])
     finish["long"].set()
-    tasks.append(begin("next"))
+    t.ring.topic(t.name).publish("next")
+    running.append(begun.get(timeout=TIMEOUT))
+    await_true(lambda: status()["running"] == 1, "the end of the first task")
     t.servers.call("DELETE", f"/v1/tokens/{old['id']}")
     await_true(lambda: all(_refuses(t, node, old["token"]) for node in t.servers.nodes), "all nodes to refuse")
     time.sleep(3 * t.servers.slowdown)
-    equal([task.is_cancelled() for task in tasks], [False, False])
+    equal([(each.value, each.is_cancelled()) for each in running[2:]], [("next", False), ("next", False)])
     finish["next"].set()
-    path = f"/v1/queues/{t.name}"
-    await_true(lambda: t.servers.call("GET", path).json()["running"] == 0, "the end of both tasks")
-    equal(t.servers.call("GET", path).json()["dead"], 0)
+    await_true(lambda: status()["running"] == 0, "the end of the second task")
+    equal([status()["dead"], begun.qsize()], [0, 0])
 
 
 def _accepted_token(t):

@@ -30,6 +30,8 @@ type Report = [id: string, result: Result];
 
 /** The way back for a stream of work: it sends heartbeats and results until the stream ends. */
 export class Session {
+  /** A worker aborts this once the stream must begin no more work. */
+  readonly obsolete = new AbortController();
   readonly #transport: Transport;
   readonly #answers: string;
   /** Bounded by the node, which sends no more work until it has these results. */
@@ -60,6 +62,11 @@ export class Session {
     if (!this.stream.isOpen) return;
     this.#unsent.push([id, result]);
     this.#sender ??= this.#sendAll();
+  }
+
+  /** Whether the node still lacks a result. */
+  get hasUnsent(): boolean {
+    return this.#sender !== undefined;
   }
 
   /** Waits until the node has the results so far. */

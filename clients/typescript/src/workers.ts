@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { type Codec, decode, reasonOf } from "./codec.js";
 import { ClosedError, InvalidError, KringleError } from "./errors.js";
 import { type Event, type Opened, openStream, reopenStream } from "./events.js";
@@ -86,19 +87,16 @@ export class Worker implements AsyncDisposable {
   readonly #running = new Set<Running>();
   readonly #reconnection = new AbortController();
   readonly #ended = deferred<void>();
-  readonly #reader: Promise<void>;
-  #session: Session;
-  #slots!: Semaphore;
-  #isRenewing = false;
+  /** The open streams, each with the end of its reading. */
+  readonly #receivers = new Map<Session, Promise<void>>();
   #closing: Promise<void> | undefined;
   #failure: KringleError | undefined;
 
   private constructor(transport: Transport, kind: Kind, opened: Opened) {
     this.#transport = transport;
     this.#kind = kind;
-    this.#session = this.#sessionOf(opened);
     transport.workers.add(this);
-    this.#reader = this.#read();
+    void this.#reconnect(this.#adopt(opened));
   }
 
   /** @internal */
@@ -129,73 +127,86 @@ export class Worker implements AsyncDisposable {
     return this.close();
   }
 
-  /** Each stream has its own slots, or its work would time out behind the handlers of a lost one. */
-  #sessionOf([stream, first]: Opened): Session {
-    this.#slots = new Semaphore(this.#kind.concurrency);
-    this.#isRenewing = false;
-    return new Session(this.#transport, stream, first.json<{ answers: string }>().answers, () => this.#renew());
+  #adopt([stream, first]: Opened): Session {
+    const { answers } = first.json<{ answers: string }>();
+    const session: Session = new Session(this.#transport, stream, answers, () => this.#phaseOut(session));
+    this.#receivers.set(session, this.#receive(session));
+    return session;
   }
 
-  /** Lets a stream finish its work and end, before its token is revoked. */
-  #renew(): void {
-    const left = [...this.#running].filter((running) => running.session === this.#session);
-    if (this.#isRenewing && left.length && left.every((running) => running.job.delivery.isCancelled)) {
-      this.#session.stream.close();
-    } else if (!this.#closing) {
-      this.#isRenewing = true;
-      void this.#session.retire();
+  /** Each stream has its own slots, or its work would time out behind the handlers of an earlier one. */
+  async #receive(session: Session): Promise<void> {
+    const slots = new Semaphore(this.#kind.concurrency);
+    try {
+      for (let event; (event = await session.stream.next());) this.#dispatch(session, event, slots);
+    } catch (error) {
+      this.#fail(error);
     }
+    // Whatever has stopped the reading, the heartbeats must not go on without it.
+    session.stream.close();
+    session.obsolete.abort();
+    this.#cancel((running) => running.session === session);
+    this.#receivers.delete(session);
   }
 
-  async #read(): Promise<void> {
+  /** Lets a stream finish the work that has begun, before its token is revoked. */
+  #phaseOut(session: Session): void {
+    if (this.#closing) return;
+    session.obsolete.abort();
+    const isBusy = [...this.#running].some((running) => running.session === session && running.hasBegun);
+    if (!(this.#kind.isGroup && (isBusy || session.hasUnsent))) void session.retire();
+  }
+
+  async #reconnect(session: Session): Promise<void> {
     const { signal } = this.#reconnection;
     try {
       for (;;) {
-        const session = this.#session;
-        for (let event; (event = await session.stream.next());) this.#dispatch(session, event);
-        this.#cancel((running) => running.session === session);
-        if (signal.aborted) return;
-        if (this.#isRenewing && session.stream.ending instanceof ClosedError) session.stream.ending = undefined;
+        if (!session.obsolete.signal.aborted) await once(session.obsolete.signal, "abort");
+        signal.throwIfAborted();
+        const isPhasedOut = session.stream.isOpen;
         if (!session.stream.ending) await this.#awaitFreeSlot(signal);
-        const opened = await reopenStream(this.#transport, session.stream, read(this.#kind.path, { signal }));
-        this.#session = this.#sessionOf(opened);
+        if (isPhasedOut) session.stream.ending = undefined;
+        session = this.#adopt(await reopenStream(this.#transport, session.stream, read(this.#kind.path, { signal })));
       }
     } catch (error) {
-      if (signal.aborted) return;
-      // Whatever has stopped the reader, the heartbeats must not go on without it.
-      this.#session.stream.close();
-      this.#failure = error instanceof KringleError ? error : new KringleError(`cannot read an event: ${error}`);
-      this.#transport.logger.warn(`a worker has ended: ${this.#failure.message}`);
-      this.#transport.outcome.resolve(this.#failure);
-      void this.close();
+      this.#fail(error);
     }
   }
 
-  /** Bounds the handlers of lost streams. With a concurrency of 1, no two handlers ever overlap. */
+  #fail(error: unknown): void {
+    if (this.#reconnection.signal.aborted) return;
+    this.#failure = error instanceof KringleError ? error : new KringleError(`cannot read an event: ${error}`);
+    this.#transport.logger.warn(`a worker has ended: ${this.#failure.message}`);
+    this.#transport.outcome.resolve(this.#failure);
+    void this.close();
+  }
+
+  /** Bounds the handlers of earlier streams. With a concurrency of 1, no two handlers ever overlap. */
   async #awaitFreeSlot(signal: AbortSignal): Promise<void> {
     const isFull = () => [...this.#running].filter((running) => running.hasBegun).length >= this.#kind.concurrency;
     if (isFull()) this.#transport.logger.warn("a worker reconnects once one of its handlers has finished");
     while (isFull()) await sleep(SLOT_POLL_INTERVAL, signal);
   }
 
-  #dispatch(session: Session, event: Event): void {
+  #dispatch(session: Session, event: Event, slots: Semaphore): void {
     const { id } = event;
     if (event.type === "over") return this.#cancel((running) => running.session === session && running.id === id);
     const running: Running = { session, id, job: this.#kind.job(event, session) };
     this.#running.add(running);
-    running.done = this.#run(running);
+    running.done = this.#run(running, slots);
   }
 
   #cancel(matches: (running: Running) => boolean): void {
     for (const running of this.#running) if (matches(running)) running.job.delivery.cancel();
   }
 
-  async #run(running: Running): Promise<void> {
+  async #run(running: Running, slots: Semaphore): Promise<void> {
     const { session, id, job } = running;
-    const slots = this.#slots;
     // A group sends messages ahead.
     if (!slots.tryAcquire()) await slots.acquire();
-    if (session.stream.isOpen && !(this.#closing && this.#kind.isGroup)) {
+    if (session.obsolete.signal.aborted) {
+      if (!this.#kind.isGroup) session.report(id, { returned: true });
+    } else if (session.stream.isOpen && !(this.#closing && this.#kind.isGroup)) {
       running.hasBegun = true;
       session.report(id, job.delivery.isCancelled ? failure("the handler was cancelled") : await this.#outcome(job));
     }
@@ -221,16 +232,16 @@ export class Worker implements AsyncDisposable {
   }
 
   async #drain(deadline: number): Promise<void> {
-    const session = this.#session;
-    if (session.stream.isOpen && !this.#kind.isGroup) {
-      await session.retire();
-      await within(deadline - performance.now(), this.#reader);
+    const sessions = [...this.#receivers.keys()];
+    if (!this.#kind.isGroup) {
+      await Promise.all(sessions.map((session) => session.retire()));
+      await within(deadline - performance.now(), Promise.all(this.#receivers.values()));
     }
     // A handler that closes its own worker has not been recorded as running yet.
     await Promise.resolve();
     await within(deadline - performance.now(), Promise.all([...this.#running].map((running) => running.done)));
-    await this.#handBack(session);
-    session.stream.close();
+    await Promise.all(sessions.map((session) => this.#handBack(session)));
+    for (const session of this.#receivers.keys()) session.stream.close();
     this.#cancel(() => true);
     this.#transport.workers.delete(this);
     this.#ended.resolve();

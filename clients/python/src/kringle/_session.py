@@ -38,13 +38,15 @@ class Result:
 class Session:
     """Keeps one stream alive and reports its results, until the stream ends.
 
-    ``on_new_token`` runs each second while the client has another token than the stream.
+    ``on_new_token`` runs each second while the client has another token than the stream. A worker sets ``obsolete``
+    once the stream must begin no more work.
     """
 
     def __init__(
         self, transport: Transport, stream: EventStream, answers: str, on_new_token: Callable[[], None] = lambda: None
     ) -> None:
         self.stream = stream
+        self.obsolete = asyncio.Event()
         self._on_new_token = on_new_token
         self._transport = transport
         self._runtime = transport.runtime()
@@ -62,6 +64,10 @@ class Session:
             self._unsent.append((number, result))
             if not self._sender or self._sender.done():
                 self._sender = self._runtime.spawn(self._send_all())
+
+    def has_unsent(self) -> bool:
+        """Returns whether the node still lacks a result."""
+        return bool(self._sender and not self._sender.done())
 
     async def flush(self, timeout: float) -> None:
         """Waits until the node has the results so far."""

@@ -6,6 +6,7 @@ import asyncio
 import contextvars
 import functools
 import inspect
+import os
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, Generic, TypeAlias, TypeVar
@@ -17,7 +18,7 @@ from ._request import read
 from ._session import Result, Session
 from ._threads import Threads
 from ._transport import Transport
-from .errors import ClosedError, InvalidError, KringleError
+from .errors import InvalidError, KringleError
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -28,6 +29,7 @@ Handler: TypeAlias = Callable[[T], Awaitable[R]] | Callable[[T], R]
 GRACE = 20.0
 _LAST_RESULTS_TIMEOUT = 3.0
 _STUCK_WARNING = 10.0
+_RETURNED = Result(flags={"returned": True})
 
 IS_IN_HANDLER = contextvars.ContextVar("kringle.is_in_handler", default=False)
 
@@ -106,18 +108,21 @@ class Worker:
         self._concurrency = concurrency
         self._threads = Threads(2 * concurrency)
         self._running: dict[asyncio.Task[None], tuple[Session, int, _Running]] = {}
+        self._receivers: dict[Session, asyncio.Task[None]] = {}
         self._closing: asyncio.Task[None] | None = None
         self._failure: KringleError | None = None
         self._ended = asyncio.Event()
 
     async def _start(self) -> Worker:
-        self._session = self._session_of(*await open_stream(self._transport, read(self._path)))
-        self._reader = self._runtime.spawn(self._read())
+        session = self._adopt(*await open_stream(self._transport, read(self._path)))
+        self._reconnector = self._runtime.spawn(self._reconnect(session))
         self._runtime.workers.add(self)
         return self
 
     async def wait(self) -> None:
         """Returns when the worker is closed. Raises the error if the ring has ended it, as for a revoked token."""
+        if self._runtime.pid != os.getpid():
+            raise InvalidError("this worker runs in the parent process: start another after the fork")
         await self._ended.wait()
         if self._failure:
             raise self._failure
@@ -134,62 +139,71 @@ class Worker:
                 await asyncio.shield(closing)
 
     def _begin_closing(self, grace: float) -> asyncio.Task[None]:
+        self._reconnector.cancel()
         self._closing = self._closing or self._runtime.spawn(self._drain(grace))
         return self._closing
 
-    def _session_of(self, stream: EventStream, first: Event) -> Session:
-        """Each stream has its own slots, or its work would time out behind the handlers of a lost one."""
-        self._slots = asyncio.Semaphore(self._concurrency)
-        self._is_renewing = False
-        return Session(self._transport, stream, first.json()["answers"], self._renew)
+    def _adopt(self, stream: EventStream, first: Event) -> Session:
+        session: Session = Session(self._transport, stream, first.json()["answers"], lambda: self._phase_out(session))
+        self._receivers[session] = self._runtime.spawn(self._receive(session))
+        return session
 
-    def _renew(self) -> None:
-        """Lets a stream finish its work and end, before its token is revoked."""
-        session = self._session
-        left = [running.job.delivery for its, _, running in self._running.values() if its is session]
-        if self._is_renewing and left and all(delivery.is_cancelled for delivery in left):
+    async def _receive(self, session: Session) -> None:
+        """Each stream has its own slots, or its work would time out behind the handlers of an earlier one."""
+        slots = asyncio.Semaphore(self._concurrency)
+        try:
+            while event := await session.stream.next():
+                self._dispatch(session, event, slots)
+        except Exception as cause:
+            self._fail(cause)
+        finally:
+            # Whatever has stopped the reading, the heartbeats must not go on without it.
             session.stream.close()
-        elif not self._closing:
-            self._is_renewing = True
+            session.obsolete.set()
+            self._cancel(session, None)
+            del self._receivers[session]
+
+    def _phase_out(self, session: Session) -> None:
+        """Lets a stream finish the work that has begun, before its token is revoked."""
+        if self._closing:
+            return
+        session.obsolete.set()
+        is_busy = any(its is session and running.has_begun for its, _, running in self._running.values())
+        if not (self._rules.is_group and (is_busy or session.has_unsent())):
             self._runtime.spawn(session.retire())
 
-    async def _read(self) -> None:
+    async def _reconnect(self, session: Session) -> None:
         try:
             while True:
-                session = self._session
-                while event := await session.stream.next():
-                    self._dispatch(session, event)
-                self._cancel(session, None)
-                if self._closing:
-                    return
-                if self._is_renewing and isinstance(session.stream.ending, ClosedError):
-                    session.stream.ending = None
+                await session.obsolete.wait()
+                is_phased_out = session.stream.is_open
                 if not session.stream.ending:
                     await self._await_free_slot()
-                reopened = await reopen_stream(self._transport, session.stream, lambda: read(self._path))
-                self._session = self._session_of(*reopened)
+                if is_phased_out:
+                    session.stream.ending = None
+                session = self._adopt(*await reopen_stream(self._transport, session.stream, lambda: read(self._path)))
         except Exception as cause:
-            # Whatever has stopped the reader, the heartbeats must not go on without it.
-            failure = cause if isinstance(cause, KringleError) else KringleError(f"cannot read an event: {cause!r}")
-            log.error("a worker has ended: %s", failure)
-            self._session.stream.close()
-            self._failure = failure
-            self._runtime.end(failure)
-            self._begin_closing(GRACE)
+            self._fail(cause)
+
+    def _fail(self, cause: Exception) -> None:
+        self._failure = cause if isinstance(cause, KringleError) else KringleError(f"cannot read an event: {cause!r}")
+        log.error("a worker has ended: %s", self._failure)
+        self._runtime.end(self._failure)
+        self._begin_closing(GRACE)
 
     async def _await_free_slot(self) -> None:
-        """Bounds the handlers of lost streams. With a concurrency of 1, no two handlers ever overlap."""
+        """Bounds the handlers of earlier streams. With a concurrency of 1, no two handlers ever overlap."""
         while len(begun := [task for task, (*_, it) in self._running.items() if it.has_begun]) >= self._concurrency:
             if not (await asyncio.wait(begun, timeout=_STUCK_WARNING, return_when=asyncio.FIRST_COMPLETED))[0]:
                 log.warning("a worker reconnects once one of its handlers has finished")
 
-    def _dispatch(self, session: Session, event: Event) -> None:
+    def _dispatch(self, session: Session, event: Event, slots: asyncio.Semaphore) -> None:
         number = int(event.fields["id"])
         if event.type == "over":
             self._cancel(session, number)
         else:
             running = _Running(self._job(event, session))
-            task = self._runtime.spawn(self._run(session, number, running, self._slots))
+            task = self._runtime.spawn(self._run(session, number, running, slots))
             self._running[task] = (session, number, running)
             task.add_done_callback(self._running.pop)
 
@@ -205,8 +219,10 @@ class Worker:
         IS_IN_HANDLER.set(True)
         # A group sends messages ahead.
         async with slots:
-            if not session.stream.is_open or (self._closing and self._rules.is_group):
+            if not session.stream.is_open or (self._rules.is_group and (self._closing or session.obsolete.is_set())):
                 return
+            if session.obsolete.is_set():
+                return session.report(number, _RETURNED)
             result = Result.failure("the handler was cancelled")
             try:
                 if not job.delivery.is_cancelled:
@@ -228,20 +244,19 @@ class Worker:
         return await outcome if inspect.isawaitable(outcome) else outcome
 
     async def _drain(self, grace: float) -> None:
-        session, clock = self._session, self._runtime.loop.time
+        receivers, clock = dict(self._receivers), self._runtime.loop.time
         deadline = clock() + grace
         try:
-            if not session.stream.is_open:
-                self._reader.cancel()
-            elif not self._rules.is_group:
-                await session.retire()
-                await asyncio.wait([self._reader], timeout=max(0, deadline - clock()))
+            if receivers and not self._rules.is_group:
+                await asyncio.gather(*(session.retire() for session in receivers))
+                await asyncio.wait(receivers.values(), timeout=max(0, deadline - clock()))
             if self._running:
                 await asyncio.wait(self._running, timeout=max(0, deadline - clock()))
-            await self._hand_back(session)
+            await asyncio.gather(*map(self._hand_back, receivers))
         finally:
-            session.stream.close()
-            self._reader.cancel()
+            for session, receiver in receivers.items():
+                session.stream.close()
+                receiver.cancel()
             for task, (_, _, running) in self._running.items():
                 running.job.delivery.is_cancelled = True
                 running.interrupt(task)
@@ -256,7 +271,7 @@ class Worker:
         for its_session, number, running in self._running.values():
             may_return = self._rules.is_interruptible or not running.has_begun
             if its_session is session and may_return and not self._rules.is_group:
-                session.report(number, Result(flags={"returned": True}))
+                session.report(number, _RETURNED)
         await session.flush(_LAST_RESULTS_TIMEOUT)
         if self._rules.is_group and session.stream.is_open:
             await session.retire()
