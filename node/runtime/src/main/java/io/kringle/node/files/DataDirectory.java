@@ -16,7 +16,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +26,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -46,7 +47,8 @@ import org.slf4j.Logger;
  *   <li>{@code endpoint.txt}: the address of the node when it was last in its ring
  *   <li>{@code records/}: the files of the storage engine
  *   <li>{@code records.aside-N/}: see {@link RecordBackups}
- *   <li>{@code scratch/}: the same for a node that keeps no records when it stops; removed when the
+ *   <li>{@code blobs/}: the files of blobs
+ *   <li>{@code scratch/}: the records of a node that keeps none when it stops; removed when the
  *       directory is opened or closed
  *   <li>{@code lock}: locked by the process that uses the directory
  * </ul>
@@ -56,6 +58,7 @@ import org.slf4j.Logger;
  */
 public final class DataDirectory implements AutoCloseable {
   private static final String RECORDS = "records";
+  private static final String BLOBS = "blobs";
   private static final String LOCK = "lock";
   private static final String SCRATCH = "scratch";
   private static final String ANOTHER_DIRECTORY =
@@ -87,7 +90,7 @@ public final class DataDirectory implements AutoCloseable {
     FileChannel lock = lock(path);
     try {
       delete(path.resolve(SCRATCH));
-      requireAccess(path.resolve(RECORDS));
+      requireAccess(path, Files::isReadable, Files::isWritable);
       closeToOthers(path);
       syncCopiedFiles(path);
       IdentityFile file = new IdentityFile(path);
@@ -174,23 +177,36 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Rejects records that another user has written, as after one start as root. The storage engine
-   * would find only some of them at the start, and the others when it needs them.
+   * Rejects entries that the node cannot use, as after one start as root. It would otherwise find
+   * them only when it needs them. Keys and settings may be read-only.
    */
-  private static void requireAccess(Path records) {
-    if (!Files.isDirectory(records)) {
-      return;
+  static void requireAccess(Path path, Predicate<Path> isReadable, Predicate<Path> isWritable) {
+    try {
+      requireAll(path, "read", isReadable);
+      requireAll(path.resolve(RECORDS), "read and write", isReadable.and(isWritable));
+      requireAll(path.resolve(BLOBS), "read and write", isReadable.and(isWritable));
+    } catch (IOException | DirectoryIteratorException failed) {
+      throw NodeFiles.failure("cannot use the data directory " + path, failed);
     }
-    try (Stream<Path> files = Files.list(records)) {
-      Optional<Path> denied =
-          Stream.concat(Stream.of(records), files.filter(Files::isRegularFile))
-              .filter(file -> !Files.isReadable(file) || !Files.isWritable(file))
-              .findFirst();
-      if (denied.isPresent()) {
-        throw new AccessDeniedException(denied.get().toString());
+  }
+
+  /** Checks a tree, if it exists. Only its top may be a link. */
+  private static void requireAll(Path top, String access, Predicate<Path> isAllowed)
+      throws IOException {
+    if (!isAllowed.test(top) && !Files.notExists(top)) {
+      throw ApiFailures.cannotStart(
+          "the node cannot %s %s, which belongs to the user %s: %s, throughout the data directory"
+              .formatted(access, top, Files.getOwner(top).getName(), FileFailures.accessAdvice()));
+    }
+    if (Files.isDirectory(top)) {
+      try (DirectoryStream<Path> children =
+          Files.newDirectoryStream(top, PrivateFiles::belongsToNode)) {
+        for (Path child : children) {
+          if (!Files.isSymbolicLink(child)) {
+            requireAll(child, access, isAllowed);
+          }
+        }
       }
-    } catch (IOException | UncheckedIOException denied) {
-      throw NodeFiles.failure("cannot use the records in " + records, denied);
     }
   }
 

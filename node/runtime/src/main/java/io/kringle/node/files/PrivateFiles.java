@@ -69,6 +69,11 @@ final class PrivateFiles {
     return found;
   }
 
+  /** Returns false for {@code lost+found}, which belongs to the file system. */
+  static boolean belongsToNode(Path entry) {
+    return !entry.endsWith("lost+found");
+  }
+
   private static void close(Path path, List<Open> found) throws IOException {
     try {
       PosixFileAttributes attributes =
@@ -79,7 +84,8 @@ final class PrivateFiles {
         Files.setPosixFilePermissions(path, owners);
       }
       if (attributes.isDirectory()) {
-        try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
+        try (DirectoryStream<Path> children =
+            Files.newDirectoryStream(path, PrivateFiles::belongsToNode)) {
           for (Path child : children) {
             close(child, found);
           }

@@ -3,6 +3,7 @@ package io.kringle.node.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.kringle.KringleException;
 import io.kringle.ring.Endpoint;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +62,30 @@ class DataDirectoryTest {
     try (DataDirectory directory = open("data")) {
       assertThat(directory.records().resolveSibling("scratch")).doesNotExist();
     }
+  }
+
+  /** The permissions are simulated, because root may use every file. */
+  @ParameterizedTest
+  @CsvSource({"blobs, true", "blobs/0a.data, true", "records/CURRENT, true", "node.key, false"})
+  void anEntryThatTheNodeCannotUseRefusesTheStart(String name, boolean isWritten)
+      throws IOException {
+    Path entry = Files.createDirectories(temporary.resolve(name));
+    Predicate<Path> others = path -> !path.equals(entry);
+
+    assertThatThrownBy(() -> DataDirectory.requireAccess(temporary, others, path -> true))
+        .hasMessageContainingAll(entry.toString(), Files.getOwner(entry).getName(), "chown");
+    Throwable readOnly =
+        catchThrowable(() -> DataDirectory.requireAccess(temporary, path -> true, others));
+    assertThat(readOnly != null).isEqualTo(isWritten);
+  }
+
+  @Test
+  void theNodeNeedsNoAccessToLostAndFound() throws IOException {
+    Path entry = Files.createDirectories(temporary.resolve("lost+found"));
+    Predicate<Path> others = path -> !path.equals(entry);
+
+    assertThatCode(() -> DataDirectory.requireAccess(temporary, others, others))
+        .doesNotThrowAnyException();
   }
 
   @Test
