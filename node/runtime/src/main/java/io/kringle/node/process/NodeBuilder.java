@@ -175,6 +175,7 @@ public final class NodeBuilder implements KringleBuilder {
     // Akka and file channels fail on an interrupted thread. The interrupt is for the caller's wait.
     boolean wasInterrupted = Thread.interrupted();
     try {
+      ProcessLimitsCheck.run(config, Path.of("/"));
       OpenFilesCheck.run(config);
       ProcessPlatform platform = new ProcessPlatform(config, callbacks);
       LiveNode node = new LiveNode(config, platform, payloadTypes);
