@@ -400,7 +400,7 @@ public final class NodeSecurity {
         left.toDays() <= WARNED_AT_DAYS.get(WARNED_AT_DAYS.size() - 1)
             && left.compareTo(shown.validity().dividedBy(3)) < 0;
     return Optional.of(
-            "%s %s at %s: renew it"
+            "%s %s at %s: renew it, or correct this machine's clock if it is ahead"
                 .formatted(
                     shown
                         .group()

@@ -371,7 +371,7 @@ class NodeSecurityTest {
     assertThat(healthOf(security()).actions())
         .singleElement()
         .asString()
-        .contains("has expired at");
+        .contains("has expired at", "renew it", "clock");
     admit(Optional.empty(), QUARTER, now.plus(QUARTER));
     assertThat(healthOf(security()).actions())
         .singleElement()

@@ -60,14 +60,20 @@ public record RocksMemory(long cacheBytes, long memtableBytes) {
 
   /** Returns the limits for this process. In a container, the JVM reports the container's limit. */
   static RocksMemory of(StorageOptions options) {
-    long totalBytes =
-        ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-            ? system.getTotalMemorySize()
-            : 0;
-    shortage(HeapShares.maxHeapBytes(), totalBytes).ifPresent(LOG::warn);
     return options
         .settings(RocksMemory.class)
-        .fittedTo(totalBytes - HeapShares.maxHeapBytes(), options.reserveBytes());
+        .fittedTo(totalBytes() - HeapShares.maxHeapBytes(), options.reserveBytes());
+  }
+
+  /** Logs a warning if this process has too little memory. */
+  static void warnOfShortage() {
+    shortage(HeapShares.maxHeapBytes(), totalBytes()).ifPresent(LOG::warn);
+  }
+
+  private static long totalBytes() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+        ? system.getTotalMemorySize()
+        : 0;
   }
 
   /** Returns a warning if the system would kill a node whose heap and caches are full. */

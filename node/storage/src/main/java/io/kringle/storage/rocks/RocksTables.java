@@ -105,6 +105,7 @@ final class RocksTables implements AutoCloseable {
    */
   static RocksTables open(Path directory, StorageOptions options, WALRecoveryMode damage)
       throws IOException {
+    RocksMemory.warnOfShortage();
     TableFiles before = TableFiles.list(directory);
     RocksTuning tuning = new RocksTuning(options.durability(), RocksMemory.of(options), damage);
     try {
