@@ -40,7 +40,7 @@ export class Session {
   #sender: Promise<void> | undefined;
   #heardAt = performance.now();
 
-  /** `onNewToken` runs each second while the client has another token than the stream. */
+  /** `onNewToken` runs each second while the client has another token than the stream, or that is obsolete. */
   constructor(
     transport: Transport,
     readonly stream: EventStream,
@@ -52,7 +52,7 @@ export class Session {
     const heartbeats = setInterval(() => {
       if (!stream.isOpen) return clearInterval(heartbeats);
       if (performance.now() - this.#heardAt > MAX_SILENCE) this.#expire();
-      if (transport.settings.token() !== stream.response.token) onNewToken?.();
+      if (this.obsolete.signal.aborted || transport.settings.token() !== stream.response.token) onNewToken?.();
       void this.tell("PUT", "");
     }, 1000).unref();
   }

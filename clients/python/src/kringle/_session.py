@@ -39,7 +39,7 @@ class Session:
     """Keeps one stream alive and reports its results, until the stream ends.
 
     ``on_new_token`` runs each second while the client has another token than the stream. A worker sets ``obsolete``
-    once the stream must begin no more work.
+    once the stream must begin no more work; the calls then go on even if the old token returns.
     """
 
     def __init__(
@@ -110,7 +110,7 @@ class Session:
                 return
             if time.monotonic() - self._heard_at > _MAX_SILENCE:
                 self._expire()
-            if self._transport.settings.token() != self.stream.response.token:
+            if self.obsolete.is_set() or self._transport.settings.token() != self.stream.response.token:
                 self._on_new_token()
             # In a task of its own, so that a slow heartbeat does not delay the next.
             self._runtime.spawn(self.tell("PUT", ""))
