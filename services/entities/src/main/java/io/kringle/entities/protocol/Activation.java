@@ -55,6 +55,11 @@ abstract class Activation {
     return messages == 0;
   }
 
+  /** Whether a durable entity is waiting for its handler. */
+  boolean isRunningBatch() {
+    return false;
+  }
+
   /** Whether it has been waiting for the application's handler for seconds. */
   boolean isBlocked() {
     return false;
@@ -101,9 +106,9 @@ abstract class Activation {
         });
   }
 
-  void cancel(Cancel request) {
+  void cancel(Cancel request, long now) {
     if (commands != null) {
-      commands.cancel(request.session(), request.sequence());
+      commands.cancel(request.session(), request.sequence(), now);
     }
   }
 

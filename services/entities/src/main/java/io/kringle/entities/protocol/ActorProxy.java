@@ -55,7 +55,7 @@ final class ActorProxy extends Activation {
   }
 
   @Override
-  void cancel(Cancel request) {
+  void cancel(Cancel request, long now) {
     ask(request, CONTROL_TIMEOUT, ignored -> {});
   }
 

@@ -59,10 +59,10 @@ final class CommandQueue {
     }
   }
 
-  void cancel(long session, long sequence) {
+  void cancel(long session, long sequence, long now) {
     open.stream()
         .filter(each -> each.request.session() == session && each.request.sequence() == sequence)
-        .forEach(QueuedCommand::cancel);
+        .forEach(each -> each.cancel(now));
   }
 
   boolean isEmpty() {

@@ -149,8 +149,13 @@ final class DurableActivation extends Activation {
   }
 
   @Override
+  boolean isRunningBatch() {
+    return phase == Phase.RUNNING;
+  }
+
+  @Override
   boolean isBlocked() {
-    return phase == Phase.RUNNING && millis() - batchBegan > BLOCKED_MILLIS;
+    return isRunningBatch() && millis() - batchBegan > BLOCKED_MILLIS;
   }
 
   private void notifyReceivers() {

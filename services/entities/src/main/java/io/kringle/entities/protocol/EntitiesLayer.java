@@ -161,9 +161,10 @@ public final class EntitiesLayer implements Layer {
     return new MaintenanceClient(context.routing());
   }
 
-  /** Passivates all entities of a type. */
+  /** Passivates the entities of a type. A durable one may finish its batch with any host. */
   public void passivate(String type) {
-    table.stopIf(activation -> activation.entity.type().equals(type));
+    table.stopIf(
+        activation -> activation.entity.type().equals(type) && !activation.isRunningBatch());
   }
 
   @Override

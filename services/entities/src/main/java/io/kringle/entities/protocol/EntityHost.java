@@ -78,7 +78,7 @@ final class EntityHost {
   void cancel(Cancel request, Consumer<Message> respond) {
     Activation activation = table.use(request.entity());
     if (activation != null) {
-      activation.cancel(request);
+      activation.cancel(request, context.world().now());
     }
     respond.accept(Handled.NO_REPLY);
   }

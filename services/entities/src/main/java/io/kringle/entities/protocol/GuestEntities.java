@@ -51,7 +51,8 @@ final class GuestEntities {
       table.stopIf(request.entity(), actor -> actor.proxy() == request.proxy());
       responder.reply(Handled.NO_REPLY);
     } else if (message instanceof Cancel request) {
-      Optional.ofNullable(table.use(request.entity())).ifPresent(actor -> actor.cancel(request));
+      Optional.ofNullable(table.use(request.entity()))
+          .ifPresent(actor -> actor.cancel(request, node.world().now()));
       responder.reply(Handled.NO_REPLY);
     } else {
       responder.fail(Failure.Kind.NO_SERVICE, "the host no longer has this type");

@@ -7,6 +7,7 @@ import io.kringle.node.spi.admission.Backlog;
 import io.kringle.node.spi.admission.CallWindows;
 import io.kringle.replication.timing.Timing;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ public final class QueuedCommand {
   final boolean hasPassed;
 
   private volatile long latestStart;
+  private volatile OptionalLong cancelledAt = OptionalLong.empty();
 
   /** Once set, it stays. */
   private volatile @Nullable Failed obstacle;
@@ -40,7 +42,9 @@ public final class QueuedCommand {
 
   /** Returns the outcome of the command if it must not begin. Thread-safe. */
   public Optional<Failed> obstacle(long now) {
-    if (obstacle == null && now - latestStart >= 0) {
+    if (obstacle == null && cancelledAt.isPresent() && now - cancelledAt.getAsLong() >= 0) {
+      obstacle = CANCELLED;
+    } else if (obstacle == null && now - latestStart >= 0) {
       obstacle = OVERDUE;
     }
     return Optional.ofNullable(obstacle);
@@ -54,8 +58,9 @@ public final class QueuedCommand {
     latestStart = since + backlog.maxWait(within());
   }
 
-  void cancel() {
-    obstacle = CANCELLED;
+  /** A batch that a host began before this time keeps the command's effect. */
+  void cancel(long now) {
+    cancelledAt = OptionalLong.of(cancelledAt.orElse(now));
   }
 
   boolean isSkipped() {

@@ -1,0 +1,68 @@
+package io.kringle.entities.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.CallOptions;
+import io.kringle.DurableEntity;
+import io.kringle.EntityType;
+import io.kringle.KringleClock;
+import io.kringle.KringleFuture;
+import io.kringle.Registration;
+import io.kringle.entities.messages.EntityId;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** A command that has begun keeps its effect, so that a slow one need not run again. */
+final class RunningCommandsTest extends AccountRing {
+  private static final EntityType<Integer, Integer> TYPE =
+      EntityType.of("counter", Integer.class, Integer.class);
+
+  private final AtomicInteger runs = new AtomicInteger();
+
+  private Registration host(int node) {
+    KringleClock clock = ring.node(node).clock();
+    return ring.node(node)
+        .entities()
+        .register(
+            DurableEntity.of(
+                TYPE,
+                Integer.class,
+                0,
+                (count, amount, effect) -> {
+                  runs.incrementAndGet();
+                  clock.sleep(Duration.ofSeconds(3));
+                  return effect.persist(count + amount).reply(count + amount);
+                }));
+  }
+
+  private KringleFuture<Integer> add() {
+    CallOptions options = CallOptions.timeout(LIMIT).idempotencyKey("first");
+    return ring.node(0).entities().of(TYPE).ref("hits").ask(1, options);
+  }
+
+  @Test
+  void retryGetsTheReplyOfACommandThatWasCancelledOnItsHost() {
+    host(addClient());
+    KringleFuture<Integer> abandoned = add();
+    run(2);
+    assertThat(runs).hasValue(1);
+
+    abandoned.toCompletableFuture().cancel(false);
+
+    assertThat(get(add())).isOne();
+    assertThat(runs).hasValue(1);
+  }
+
+  @Test
+  void commandFinishesAfterItsRegistrationIsClosed() {
+    Registration registration = host(owner(new EntityId("counter", "hits")));
+    KringleFuture<Integer> call = add();
+    run(2);
+
+    registration.close();
+
+    assertThat(get(call)).isOne();
+    assertThat(runs).hasValue(1);
+  }
+}
