@@ -26,19 +26,22 @@ import java.util.stream.Stream;
 public final class IncompleteItems {
   private final Codec codec;
   private final Function<String, Optional<Bytes>> byKey;
-  private final Function<String, Stream<Item>> after;
+  private final Function<String, Stream<Item>> byPrefix;
   private final Map<String, Optional<Bytes>> changed = new TreeMap<>();
 
   /**
    * Creates a view of stored items.
    *
-   * @param after returns the items that follow a key, in order
+   * @param byPrefix returns the items with a prefix in key order; those that a newer state had
+   *     removed may come first
    */
   public IncompleteItems(
-      Codec codec, Function<String, Optional<Bytes>> byKey, Function<String, Stream<Item>> after) {
+      Codec codec,
+      Function<String, Optional<Bytes>> byKey,
+      Function<String, Stream<Item>> byPrefix) {
     this.codec = codec;
     this.byKey = byKey;
-    this.after = after;
+    this.byPrefix = byPrefix;
   }
 
   public boolean has(String key) {
@@ -66,7 +69,8 @@ public final class IncompleteItems {
   /** Passes the readable items with a prefix to an action, each with the rest of its key. */
   public <T extends Message> void forEach(
       Class<T> type, String prefix, BiConsumer<String, T> action) {
-    stored(prefix)
+    byPrefix
+        .apply(prefix)
         .forEachOrdered(
             item ->
                 changed
@@ -74,10 +78,6 @@ public final class IncompleteItems {
                     .flatMap(value -> decode(type, value))
                     .ifPresent(
                         value -> action.accept(item.key().substring(prefix.length()), value)));
-  }
-
-  private Stream<Item> stored(String prefix) {
-    return after.apply(prefix).takeWhile(item -> item.key().startsWith(prefix));
   }
 
   public void put(String key, Message item) {
@@ -95,7 +95,8 @@ public final class IncompleteItems {
 
   /** Removes the items with a prefix, except for those whose key's rest passes a test. */
   public void retain(String prefix, Predicate<String> isKept) {
-    stored(prefix)
+    byPrefix
+        .apply(prefix)
         .map(Item::key)
         .filter(key -> !isKept.test(key.substring(prefix.length())))
         .forEachOrdered(this::remove);

@@ -113,7 +113,8 @@ public final class SetAsideReplicas {
       if (value.isEmpty()) {
         node.counters.damaged++;
         isDamaged = true;
-      } else if (!StorageKeys.isDisposable(each.id(), each.key())) {
+      } else if (!StorageKeys.isDisposable(each.id(), each.key())
+          && StorageKeys.keyOfOutdatedItem(each.key()).isEmpty()) {
         rows.addAll(BackupRows.of(last, each, value.get()));
         last = Optional.of(new ArcStorage.RecordKey(each.id(), each.key()));
       }

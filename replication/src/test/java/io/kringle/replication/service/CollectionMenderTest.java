@@ -9,26 +9,39 @@ import io.kringle.replication.IncompleteItems;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.protocol.Cluster;
+import io.kringle.replication.protocol.LimitedTransfer;
 import io.kringle.replication.protocol.Operator;
 import io.kringle.replication.protocol.Outcomes;
 import io.kringle.replication.protocol.ServiceMessages.Add;
 import io.kringle.replication.protocol.ServiceMessages.Get;
 import io.kringle.replication.protocol.ServiceMessages.Sum;
+import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A feature mends its collections before an incomplete replica continues alone. */
 final class CollectionMenderTest {
   private static final Duration WAIT = Duration.ofSeconds(10);
 
-  private final Operator ring = Operator.ofRing(3, ReplicationConfig.DEFAULT.withLog(20, 100_000));
+  private final Operator ring =
+      Operator.ofRing(
+          3, LimitedTransfer.of(ReplicationConfig.DEFAULT, 100_000, 500).withLog(20, 1_000));
 
   private record State(ServiceContext context) implements ServiceState {
+    /** A negative amount moves its part to a later key. */
     Result<Sum> add(Add request) {
       CollectionView.WriteBatch batch = context.items().batch();
-      batch.put("part " + request.amount(), new Sum(request.amount()));
+      long amount = Math.abs(request.amount());
+      if (request.amount() < 0) {
+        batch.remove("part " + amount);
+      }
+      batch.put((request.amount() < 0 ? "postponed " : "part ") + amount, new Sum(amount));
       return context.items().change(batch, new Sum(0));
     }
 
@@ -48,11 +61,16 @@ final class CollectionMenderTest {
     items.forEach(Sum.class, "part ", (rest, part) -> items.put("copy " + rest, part));
   }
 
-  private static ServiceClient serve(Cluster.Node node, CollectionKind kind) {
+  private static void removeMoved(IncompleteItems items) {
+    items.retain("part ", amount -> !items.has("postponed " + amount));
+  }
+
+  private static ServiceClient serve(
+      Cluster.Node node, CollectionKind kind, Consumer<IncompleteItems> mender) {
     return ReplicatedService.of(kind, State::new)
         .command(Add.class, State::add)
         .query(Get.class, (state, get) -> state.sum())
-        .onIncompleteRecovery(CollectionMenderTest::mend)
+        .onIncompleteRecovery(mender)
         .start(node.serviceHost())
         .client();
   }
@@ -62,7 +80,8 @@ final class CollectionMenderTest {
   void mendsOrEmptiesCollectionsOfAnIncompleteReplica(int number, boolean isIncomplete, long sum) {
     CollectionKind kind = new CollectionKind(number);
     Cluster cluster = ring.cluster();
-    List<ServiceClient> clients = cluster.live().stream().map(node -> serve(node, kind)).toList();
+    List<ServiceClient> clients =
+        cluster.live().stream().map(node -> serve(node, kind, CollectionMenderTest::mend)).toList();
     for (Add add : List.of(new Add(1), new Add(10))) {
       Outcomes.valueOf(
           ring.node().<Sum>call(done -> clients.get(0).call(kind.collection("sums"), add, done)));
@@ -75,7 +94,7 @@ final class CollectionMenderTest {
     }
     cluster.lost = SnapshotMessage.Chunk.class::isInstance;
     last.restart();
-    ServiceClient client = serve(last, kind);
+    ServiceClient client = serve(last, kind, CollectionMenderTest::mend);
     cluster.run(WAIT);
     cluster.node(0).kill();
     cluster.node(1).kill();
@@ -85,5 +104,39 @@ final class CollectionMenderTest {
 
     assertThat(last.<Sum>call(done -> client.call(kind.collection("sums"), new Get(), done)))
         .isEqualTo(Result.ok(new Sum(sum)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 8, Integer.MAX_VALUE})
+  void keepsMovedItemsWhereverTheCopyStops(int chunks) {
+    CollectionKind kind = new CollectionKind(200);
+    Id sums = kind.collection("sums");
+    Cluster cluster = ring.cluster();
+    List<ServiceClient> clients =
+        cluster.live().stream().map(node -> serve(node, kind, items -> {})).toList();
+    Consumer<Add> send =
+        add ->
+            Outcomes.valueOf(ring.node().<Sum>call(done -> clients.get(0).call(sums, add, done)));
+    LongStream.rangeClosed(1, 200).mapToObj(Add::new).forEach(send);
+    ring.settle();
+    Cluster.Node last = cluster.node(2);
+    last.kill();
+    LongStream.rangeClosed(-200, -1).mapToObj(Add::new).forEach(send);
+    AtomicInteger received = new AtomicInteger();
+    cluster.lost =
+        message -> message instanceof SnapshotMessage.Chunk && received.incrementAndGet() > chunks;
+    last.restart();
+    ServiceClient client = serve(last, kind, CollectionMenderTest::removeMoved);
+    cluster.run(WAIT);
+    assertThat(received).hasValueGreaterThan(1);
+    assertThat(cluster.replicasAgree()).isEqualTo(chunks == Integer.MAX_VALUE);
+    cluster.node(0).kill();
+    cluster.node(1).kill();
+    cluster.run(WAIT);
+
+    last.groups().forEach(group -> last.recover(group.replica.arc, RecoveryConsent.LOSE_RECORDS));
+
+    assertThat(last.<Sum>call(done -> client.call(sums, new Get(), done)))
+        .isEqualTo(Result.ok(new Sum(200 * 201 / 2)));
   }
 }

@@ -23,6 +23,7 @@ final class RowWritersTest {
           "CollectionMender", "writes only to collections that have rows",
           "EntryWriter", "its callers are checked instead",
           "LedgerMender", "stores the heads of ledgers, which are no shards",
+          "OutdatedRecords", "writes only to collections that have rows",
           "Salvage", "runs before the node starts and reads its shards");
 
   private static boolean reportsRows(JavaCodeUnit method) {

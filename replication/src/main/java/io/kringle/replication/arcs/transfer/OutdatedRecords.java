@@ -1,8 +1,10 @@
 package io.kringle.replication.arcs.transfer;
 
+import io.kringle.common.Bytes;
 import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ArcStorage.RecordKey;
+import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.replication.context.BackgroundReads;
 import io.kringle.replication.context.BackgroundReads.Priority;
 import io.kringle.replication.messages.SnapshotMessage;
@@ -18,13 +20,17 @@ import java.util.stream.Collectors;
 
 /**
  * Lists the records that a replica had before a snapshot began, just ahead of the chunks that
- * replace them. Nothing else writes the range meanwhile, so the list stays exact.
+ * replace them, and removes those that the chunks lack.
  *
- * <p>Invariant: {@code listed} has the keys of all records after the cursor, up to {@code readTo}.
+ * <p>A collection may have moved an item, such as a task that is retried, to a key that has not
+ * arrived yet. While the copy is within a collection, its removed items therefore move behind its
+ * last one. They are listed there again, and removed when the copy passes them.
+ *
+ * <p>Invariant: {@code listed} has all earlier records after the cursor, up to {@code readTo}.
  */
 final class OutdatedRecords {
   private final Replica replica;
-  private final Deque<RecordKey> listed = new ArrayDeque<>();
+  private final Deque<StoredRecord> listed = new ArrayDeque<>();
   private Optional<RecordKey> readTo;
   private boolean isAllRead;
   private Timer reading = Timer.NONE;
@@ -49,21 +55,48 @@ final class OutdatedRecords {
     }
     Set<String> alive =
         chunk.records().stream().map(SnapshotMessage.Item::key).collect(Collectors.toSet());
-    Deque<RecordKey> kept = new ArrayDeque<>();
-    while (!listed.isEmpty() && isCovered(listed.getFirst(), chunk)) {
-      RecordKey own = listed.remove();
+    Deque<StoredRecord> kept = new ArrayDeque<>();
+    while (!listed.isEmpty() && isCovered(key(listed.getFirst()), chunk)) {
+      StoredRecord own = listed.remove();
       if (alive.contains(own.key())) {
-        kept.push(own);
+        kept.push(withoutContent(own));
       } else {
         replica.node.keyIndex.removeRecord(batch, own.id(), own.key());
+        if (isMovable(own) && !isCovered(StorageKeys.afterItems(own.id()), chunk)) {
+          moveBehindCollection(own, batch);
+        }
       }
     }
     kept.forEach(listed::push);
   }
 
+  private static boolean isMovable(StoredRecord row) {
+    return StorageKeys.keyOnCollection(row.key()).isPresent()
+        && !StorageKeys.isDisposable(row.id(), row.key());
+  }
+
+  private void moveBehindCollection(StoredRecord item, ArcStorage.Batch batch) {
+    String key = StorageKeys.keyOnCollection(item.key()).orElseThrow();
+    batch.putRecord(item.id(), StorageKeys.ofOutdatedItem(item.id(), key), item.record());
+    RecordKey end = StorageKeys.afterItems(item.id());
+    if (isAllRead || readTo.filter(last -> last.follows(end, replica.range())).isPresent()) {
+      listed.removeIf(row -> key(row).follows(end, replica.range()));
+      readTo = Optional.of(end);
+      isAllRead = false;
+    }
+  }
+
+  private static RecordKey key(StoredRecord row) {
+    return new RecordKey(row.id(), row.key());
+  }
+
+  private static StoredRecord withoutContent(StoredRecord row) {
+    return new StoredRecord(row.id(), row.key(), Bytes.EMPTY);
+  }
+
   /** Forgets the records that a chunk has overwritten. */
   void replacedBy(SnapshotMessage.Chunk chunk) {
-    while (!listed.isEmpty() && isCovered(listed.getFirst(), chunk)) {
+    while (!listed.isEmpty() && isCovered(key(listed.getFirst()), chunk)) {
       listed.remove();
     }
   }
@@ -85,15 +118,12 @@ final class OutdatedRecords {
     reading =
         replica.node.background.submit(
             Priority.NORMAL,
-            (reader, codec) ->
-                reader.scan(range, after, BackgroundReads.CHUNK_BYTES).stream()
-                    .map(row -> new RecordKey(row.id(), row.key()))
-                    .toList(),
-            keys -> {
+            (reader, codec) -> reader.scan(range, after, BackgroundReads.CHUNK_BYTES),
+            rows -> {
               reading = Timer.NONE;
-              listed.addAll(keys);
-              isAllRead = keys.isEmpty();
-              readTo = isAllRead ? after : Optional.of(listed.getLast());
+              listed.addAll(rows);
+              isAllRead = rows.isEmpty();
+              readTo = isAllRead ? after : Optional.of(key(listed.getLast()));
               done.run();
             });
   }

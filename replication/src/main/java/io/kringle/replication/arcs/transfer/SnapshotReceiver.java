@@ -46,6 +46,9 @@ public final class SnapshotReceiver {
 
   private OutdatedRecords outdated;
 
+  /** Whether the records of the first waiting chunk are written. */
+  private boolean isBegun;
+
   private record Received(Peer from, SnapshotMessage.Chunk chunk) {}
 
   /**
@@ -111,10 +114,10 @@ public final class SnapshotReceiver {
     while (!waiting.isEmpty() && !outdated.isReading() && replica.isAlive()) {
       Received next = waiting.getFirst();
       SnapshotMessage.Chunk chunk = next.chunk();
-      boolean isAccepted = isNext(chunk) && replica.node.acceptsBulkWrites() && isIntact(chunk);
+      boolean isAccepted =
+          isNext(chunk) && (isBegun || (replica.node.acceptsBulkWrites() && isIntact(chunk)));
       if (isAccepted && !outdated.isListedThrough(chunk)) {
-        ArcStorage.Batch batch = replica.node.storage.batch();
-        outdated.removeDeleted(chunk, batch);
+        ArcStorage.Batch batch = replace(chunk);
         outdated.listMore(this::storeWaiting);
         replica.write(batch);
         return;
@@ -124,7 +127,20 @@ public final class SnapshotReceiver {
       if (isAccepted) {
         store(chunk);
       }
+      isBegun = false;
     }
+  }
+
+  /** Writes a chunk before it removes any record, which may have moved to one of its keys. */
+  private ArcStorage.Batch replace(SnapshotMessage.Chunk chunk) {
+    ArcStorage.Batch batch = replica.node.storage.batch();
+    if (!isBegun) {
+      replica.node.keyIndex.putRecords(batch, chunk.records());
+      replica.copiedAt(chunk.applied());
+      isBegun = true;
+    }
+    outdated.removeDeleted(chunk, batch);
+    return batch;
   }
 
   private boolean isNext(SnapshotMessage.Chunk chunk) {
@@ -172,6 +188,7 @@ public final class SnapshotReceiver {
     replica.node.world.report(replica.event("snapshot-installing").with(from));
     replica.reset(offer);
     waiting.clear();
+    isBegun = false;
     outdated.cancel();
     outdated = new OutdatedRecords(replica);
     consistency.lost();
@@ -183,11 +200,8 @@ public final class SnapshotReceiver {
   }
 
   private void store(SnapshotMessage.Chunk chunk) {
-    ArcStorage.Batch batch = replica.node.storage.batch();
-    outdated.removeDeleted(chunk, batch);
+    ArcStorage.Batch batch = replace(chunk);
     outdated.replacedBy(chunk);
-    replica.node.keyIndex.putRecords(batch, chunk.records());
-    replica.copiedAt(chunk.applied());
     if (chunk.last()) {
       replica.installed();
       replica.node.dataReplaced(replica.range());

@@ -21,12 +21,12 @@ public final class StorageKeys {
   private static final String COLLECTION = LEDGER + "s";
   private static final String VALUE = LEDGER + "v";
 
-  /** Sorts after the keys of all items of a collection. */
+  /** Sorts after the keys of all items of a collection, and starts those of its outdated ones. */
   private static final String AFTER_COLLECTION = LEDGER + "t";
 
   /** Matches the key of a ledger, a ledger item, a collection item or a large value. */
   private static final Pattern RESERVED_KEY =
-      Pattern.compile(LEDGER + "[sv]?([0-9a-f]{" + HEX + "})(?:.*)", Pattern.DOTALL);
+      Pattern.compile(LEDGER + "[stv]?([0-9a-f]{" + HEX + "})(?:.*)", Pattern.DOTALL);
 
   private StorageKeys() {}
 
@@ -108,6 +108,26 @@ public final class StorageKeys {
   }
 
   /**
+   * Returns the key under which a replica keeps an item that its snapshot lacks, until it has the
+   * rest of the collection. The item may have moved there.
+   */
+  public static String ofOutdatedItem(Id collection, String key) {
+    return AFTER_COLLECTION + collection + key;
+  }
+
+  /** Returns an {@linkplain #ofOutdatedItem outdated item}'s own key; empty for any other row. */
+  public static Optional<String> keyOfOutdatedItem(String key) {
+    return key.startsWith(AFTER_COLLECTION)
+        ? Optional.of(key.substring(AFTER_COLLECTION.length() + HEX))
+        : Optional.empty();
+  }
+
+  /** Returns the position between the items of a collection and its outdated ones. */
+  public static RecordKey afterItems(Id collection) {
+    return new RecordKey(collection, AFTER_COLLECTION);
+  }
+
+  /**
    * Whether a stored value is an item of a {@linkplain CollectionKind#isDisposable disposable}
    * collection.
    */
@@ -117,7 +137,7 @@ public final class StorageKeys {
 
   /** Returns the position after which a scan continues if it skips disposable items. */
   public static RecordKey skippingDisposable(RecordKey last) {
-    return isDisposable(last.id(), last.key()) ? new RecordKey(last.id(), AFTER_COLLECTION) : last;
+    return isDisposable(last.id(), last.key()) ? afterItems(last.id()) : last;
   }
 
   /** Returns the id and key under which any kind of value is stored. */

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * Lets each feature mend its collections in an incomplete replica that is forced to continue alone.
- * Disposable collections, such as caches, are emptied instead.
+ * It also gets the items back that an unfinished copy had removed. Disposable collections, such as
+ * caches, are emptied instead.
  */
 record CollectionMender(ReplicationContext node, CollectionHandlers handlers) {
   private static final int CHUNK_BYTES = 1 << 20;
@@ -40,15 +41,25 @@ record CollectionMender(ReplicationContext node, CollectionHandlers handlers) {
                 batch.removeRecord(row.id(), row.key());
               } else if (StorageKeys.keyOnCollection(row.key()).isPresent()) {
                 collections.add(row.id());
+              } else {
+                StorageKeys.keyOfOutdatedItem(row.key()).ifPresent(key -> restore(row, key, batch));
               }
             });
     collections.forEach(collection -> write(collection, changes(collection), batch));
   }
 
+  private void restore(StoredRecord outdated, String key, ArcStorage.Batch batch) {
+    Id collection = outdated.id();
+    batch.removeRecord(collection, outdated.key());
+    if (current(collection, key).isEmpty()) {
+      batch.putRecord(collection, StorageKeys.ofCollectionItem(collection, key), outdated.record());
+    }
+  }
+
   private Change changes(Id collection) {
     IncompleteItems items =
         new IncompleteItems(
-            node.codec, key -> item(collection, key), key -> itemsAfter(collection, key));
+            node.codec, key -> item(collection, key), prefix -> items(collection, prefix));
     return handlers.ask(
         collection,
         handler -> {
@@ -58,20 +69,36 @@ record CollectionMender(ReplicationContext node, CollectionHandlers handlers) {
         NONE);
   }
 
-  private Optional<Bytes> item(Id collection, String key) {
-    return open(node.storage.record(collection, StorageKeys.ofCollectionItem(collection, key)));
+  private Optional<Bytes> current(Id collection, String key) {
+    return node.storage.record(collection, StorageKeys.ofCollectionItem(collection, key));
   }
 
-  private Stream<Item> itemsAfter(Id collection, String key) {
-    RecordKey after = new RecordKey(collection, StorageKeys.ofCollectionItem(collection, key));
+  private Optional<Bytes> item(Id collection, String key) {
+    return open(
+        current(collection, key)
+            .or(
+                () ->
+                    node.storage.record(collection, StorageKeys.ofOutdatedItem(collection, key))));
+  }
+
+  private Stream<Item> items(Id collection, String prefix) {
+    return Stream.concat(
+        scan(collection, StorageKeys.ofOutdatedItem(collection, ""), prefix)
+            .filter(item -> current(collection, item.key()).isEmpty()),
+        scan(collection, StorageKeys.ofCollectionItem(collection, ""), prefix));
+  }
+
+  /** Returns the items with a prefix, whose storage keys start with {@code head}. */
+  private Stream<Item> scan(Id collection, String head, String prefix) {
+    RecordKey after = new RecordKey(collection, head + prefix);
     return node.storage
         .scanAll(new Arc(collection, collection.next()), Optional.of(after), CHUNK_BYTES)
-        .flatMap(row -> item(row).stream());
-  }
-
-  private Optional<Item> item(StoredRecord row) {
-    return StorageKeys.keyOnCollection(row.key())
-        .flatMap(key -> open(Optional.of(row.record())).map(value -> new Item(key, value)));
+        .takeWhile(row -> row.key().startsWith(after.key()))
+        .flatMap(
+            row ->
+                open(Optional.of(row.record()))
+                    .map(value -> new Item(row.key().substring(head.length()), value))
+                    .stream());
   }
 
   private Optional<Bytes> open(Optional<Bytes> row) {

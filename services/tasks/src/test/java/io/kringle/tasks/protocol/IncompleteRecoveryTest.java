@@ -73,7 +73,20 @@ final class IncompleteRecoveryTest {
       expectWorkingQueue(left);
       left.putAll(older.tailMap(cut, false));
       expectWorkingQueue(left);
+      older.forEach(left::putIfAbsent);
+      expectWorkingQueue(left);
     }
+  }
+
+  @Test
+  void tasksKeepTheirUniqueKeys() {
+    NavigableMap<String, Bytes> left = new TreeMap<>(older);
+    left.keySet().removeIf(key -> key.startsWith("u"));
+
+    recovered.cluster.collections.recover(PARTITION, left);
+
+    assertThat(IntStream.range(0, TASKS).mapToObj(i -> recovered.enqueue("again", options(i))))
+        .noneMatch(EnqueuedTask::isNew);
   }
 
   @Test

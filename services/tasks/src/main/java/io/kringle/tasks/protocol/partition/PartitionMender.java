@@ -45,6 +45,8 @@ final class PartitionMender {
     items.forEach(OpenTask.class, TASK, mender::queued);
     items.forEach(
         OpenTask.class, FOLLOWER, (rest, task) -> mender.following(FOLLOWER + rest, task));
+    items.forEach(
+        TaskOutcome.class, OUTCOME, (id, outcome) -> mender.reserve(outcome.unique(), id));
     mender.removeDanglingReferences();
     mender.recount();
   }
@@ -55,7 +57,7 @@ final class PartitionMender {
       items.remove(TASK + position);
       return;
     }
-    open++;
+    count(task);
     if (position.equals(id)) {
       items.remove(MOVED + id);
     } else {
@@ -75,7 +77,7 @@ final class PartitionMender {
         || !followerKey(id).orElse(key).equals(key)) {
       items.remove(key);
     } else if (hasHead(lane)) {
-      open++;
+      count(task);
       items.put(FOLLOWER_POINTER + id, new Pointer(key));
       items.put(lane, lane(lane, id).including(Lanes.number(key)));
     } else {
@@ -83,6 +85,19 @@ final class PartitionMender {
       items.put(TASK + id, task);
       queued(id, task);
     }
+  }
+
+  private void count(OpenTask task) {
+    open++;
+    reserve(PartitionKeys.unique(task.task()), task.id());
+  }
+
+  private void reserve(Optional<String> unique, String id) {
+    unique.filter(key -> !isReserved(key)).ifPresent(key -> items.put(key, new Pointer(id)));
+  }
+
+  private boolean isReserved(String unique) {
+    return items.find(Pointer.class, unique).filter(this::isHolder).isPresent();
   }
 
   private Lane lane(String key, String head) {
@@ -120,8 +135,7 @@ final class PartitionMender {
     items.retain(
         CLAIM,
         id -> items.find(Claim.class, CLAIM + id).map(Claim::position).equals(positionOf(id)));
-    items.retain(
-        UNIQUE, key -> items.find(Pointer.class, UNIQUE + key).filter(this::isHolder).isPresent());
+    items.retain(UNIQUE, key -> isReserved(UNIQUE + key));
   }
 
   private boolean isHolder(Pointer task) {
