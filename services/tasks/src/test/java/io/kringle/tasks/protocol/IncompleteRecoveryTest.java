@@ -100,6 +100,9 @@ final class IncompleteRecoveryTest {
 
   private void expectWorkingQueue(Map<String, Bytes> left) {
     recovered.cluster.collections.recover(PARTITION, left);
+    NavigableMap<String, Bytes> mended = recovered.cluster.collections.items(PARTITION);
+    assertThat(mended.subMap("g", "h").keySet())
+        .noneMatch(dead -> mended.containsKey("t" + dead.substring(1)));
     recovered.runs.clear();
     List<EnqueuedTask> added =
         IntStream.range(0, 2 * TASKS).mapToObj(i -> recovered.enqueue("new", options(i))).toList();

@@ -24,7 +24,8 @@ import java.util.Optional;
  * incomplete replica has left. Otherwise a new task could wait forever behind a lost one, or be
  * taken for its duplicate.
  *
- * <p>Invariant: every stored task without an outcome is open afterwards, exactly once.
+ * <p>Invariant: every stored task without an outcome is open afterwards, exactly once, and not
+ * dead.
  */
 final class PartitionMender {
   /** Skips the sequence numbers of tasks that are newer than the metadata. */
@@ -89,6 +90,8 @@ final class PartitionMender {
 
   private void count(OpenTask task) {
     open++;
+    items.remove(PartitionKeys.DEAD + task.id());
+    items.remove(PartitionKeys.DEAD_TASK + task.id());
     reserve(PartitionKeys.unique(task.task()), task.id());
   }
 
