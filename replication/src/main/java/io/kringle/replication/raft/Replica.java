@@ -378,15 +378,27 @@ public final class Replica implements Journal.Writer {
   /** Whether a log that is committed up to an index is known to have all writes committed here. */
   public boolean isCoveredBy(long index, List<TermStart> starts) {
     if (installing && index < log.base()) {
-      // A new leader may offer an earlier snapshot than its predecessor.
-      return index >= kept.index()
-          && TermStart.termAt(index, starts).equals(TermStart.termAt(index, log.termsUpTo(index)));
+      return index >= kept.index() && hasSameTermAt(index, starts);
     }
     long last = Math.min(index, everCommitted());
     // An arc that waits for a merge still commits the entries of its elections.
     return last >= log.base()
         && TermStart.termAt(last, starts).equals(Optional.of(log.termAt(last)))
         && !hasRowsAfter(last, everCommitted());
+  }
+
+  /**
+   * Whether a snapshot is of a history that includes the records. A leader that has just restarted
+   * may offer an earlier one than this replica was installing; its log has the rest.
+   */
+  public boolean isCoveredBy(SnapshotMessage.InstallSnapshot offer) {
+    return installing && offer.index() < log.base()
+        ? hasSameTermAt(offer.index(), offer.terms())
+        : isCoveredBy(offer.index(), offer.terms());
+  }
+
+  private boolean hasSameTermAt(long index, List<TermStart> starts) {
+    return TermStart.termAt(index, starts).equals(TermStart.termAt(index, log.termsUpTo(index)));
   }
 
   private boolean hasRowsAfter(long index, long last) {

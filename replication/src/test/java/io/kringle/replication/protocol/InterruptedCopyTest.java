@@ -13,6 +13,7 @@ import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.TermStart;
 import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -114,6 +115,35 @@ final class InterruptedCopyTest {
     assertThat(replica.isCoveredBy(earlier, List.of(new TermStart(1, replica.term() + 1))))
         .isFalse();
     assertThat(replica.isCoveredBy(replica.age().index() - 1, terms)).isFalse();
+  }
+
+  /** A leader that has restarted offers what it has applied so far. */
+  @Test
+  void snapshotFromBeforeTheOutdatedRecordsRestartsTheCopy() {
+    Replica replica = copying();
+    long index = replica.age().index() - 1;
+    List<TermStart> terms = replica.log.termsUpTo(index);
+    SnapshotMessage.InstallSnapshot offer =
+        new SnapshotMessage.InstallSnapshot(
+            replica.arc,
+            replica.generation(),
+            replica.term(),
+            true,
+            index,
+            TermStart.termAt(index, terms).orElseThrow(),
+            terms,
+            replica.configuration(),
+            List.of(),
+            replica.marks(),
+            replica.clock.now());
+    Peer leader = replica.leader().orElseThrow();
+    cluster.partition(List.of(stale));
+
+    stale.later(Duration.ZERO, () -> stale.replication.received(leader, offer));
+    cluster.run(Duration.ofSeconds(1));
+
+    assertThat(replica.isAlive()).isTrue();
+    assertThat(replica.log.base()).isEqualTo(index);
   }
 
   private void remove(Replica replica, List<TermStart> terms) {

@@ -175,7 +175,7 @@ public final class SnapshotReceiver {
         || !replica.node.replicas.isFree(offer.configuration().arc(), replica.arc)) {
       return;
     }
-    if (!replica.isCoveredBy(offer.index(), offer.terms()) && replica.hasOwnRows()) {
+    if (!replica.isCoveredBy(offer) && replica.hasOwnRows()) {
       // It has missed more terms than the offer names, so the leader may lack some of its writes.
       setAside.run();
       return;
