@@ -12,8 +12,8 @@ import java.util.List;
  * @param lastTerm the term of that entry
  * @param caughtUp whether the replica has all records up to that entry
  * @param members the state of each member, including this node
- * @param continued the ranges of other arcs that have taken over a part of this one; usually empty.
- *     A recovery sets the replica's data of these ranges aside, and recovers only the rest
+ * @param continued the ranges of other arcs that have taken over this one or a part of it; usually
+ *     empty. A recovery sets the replica's data of these ranges aside, and recovers only the rest
  * @param obstacles the reasons why the replica must not be recovered, one line each; empty if
  *     recovery is possible
  * @param recovered whether the replica was recovered

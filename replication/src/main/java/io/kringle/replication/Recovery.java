@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param lastTerm term of that entry
  * @param complete whether the replica has all records up to that entry
  * @param members the state of each member, including this node
- * @param continued the ranges of other arcs that have taken over a part of this one
+ * @param continued the ranges of other arcs that have taken over this one or a part of it
  * @param obstacles the reasons against recovering the arc here; empty if there are none
  * @param recovered whether the arc was recovered
  */

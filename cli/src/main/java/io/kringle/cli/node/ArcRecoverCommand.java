@@ -15,6 +15,7 @@ import io.kringle.cli.support.LineWrapper;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.RingJson;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.List;
@@ -213,9 +214,17 @@ final class ArcRecoverCommand implements Callable<Integer> {
     return text.append(verdict(recovery)).toString().stripTrailing();
   }
 
+  private static boolean isWhollyContinued(ArcRecovery recovery) {
+    Arc own = new Arc(Id.ofHex(recovery.arc().from()), Id.ofHex(recovery.arc().to()));
+    return recovery.continued().stream()
+        .anyMatch(other -> new Arc(Id.ofHex(other.from()), Id.ofHex(other.to())).covers(own));
+  }
+
   private static String verdict(ArcRecovery recovery) {
     if (recovery.recovered()) {
-      return "recovered: this replica is now the only member; new members will be added";
+      return isWhollyContinued(recovery)
+          ? "recovered: this replica is set aside; 'kringle status' says how to get its data"
+          : "recovered: this replica is now the only member; new members will be added";
     }
     if (!recovery.obstacles().isEmpty()) {
       return rejection(recovery.obstacles());

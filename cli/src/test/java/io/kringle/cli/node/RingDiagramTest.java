@@ -172,6 +172,11 @@ class RingDiagramTest {
             + "\n";
 
     Golden.check("arc.txt", text);
+    ObjectNode setAside = found.<ObjectNode>deepCopy().put("recovered", true);
+    ObjectNode whole = (ObjectNode) setAside.at("/continued/0");
+    whole.put("from", found.at("/arc/from").asText()).put("to", found.at("/arc/to").asText());
+    assertThat(ArcRecoverCommand.format(MAPPER.convertValue(setAside, ArcRecovery.class)))
+        .contains("this replica is set aside");
     assertThat(text.lines()).allMatch(line -> line.length() <= LineWrapper.WIDTH);
   }
 

@@ -159,28 +159,31 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
   private List<Arc> continuedElsewhere(ReplicaInfo own) {
     return answers.stream()
         .flatMap(answer -> answer.replicas().stream())
-        .filter(held -> continuesPart(held, own))
+        .filter(held -> continues(held, own))
         .map(ReplicaInfo::range)
         .distinct()
         .toList();
   }
 
-  /** Such a replica is no obstacle, because the other ids may have no replica but the own one. */
-  private static boolean continuesPart(ReplicaInfo held, ReplicaInfo own) {
-    boolean isOther =
-        held.arc() != own.arc()
-            || !RecoveryFence.isSameLineage(held.generation(), own.generation());
-    return own.complete()
-        && hasRecords(held)
-        && isOther
-        && held.age().generation() > own.generation()
-        && !held.range().covers(own.range());
+  /**
+   * Such a replica is no obstacle. The other ids may have no replica but the own one. And old
+   * copies of disks may have resumed the whole range, which a replica without a leader cannot
+   * overrule.
+   */
+  private static boolean continues(ReplicaInfo held, ReplicaInfo own) {
+    if (!hasRecords(held) || held.age().generation() <= own.generation()) {
+      return false;
+    }
+    boolean isOtherLineage = !RecoveryFence.isSameLineage(held.generation(), own.generation());
+    return held.range().covers(own.range())
+        ? isOtherLineage && held.complete() && !held.broken()
+        : own.complete() && (isOtherLineage || held.arc() != own.arc());
   }
 
   /** Reports a replica of the same ids from which the arc should be recovered instead. */
   private static Optional<String> better(Response answer, ReplicaInfo own) {
     return answer.replicas().stream()
-        .filter(held -> isBetter(held, own) && !continuesPart(held, own))
+        .filter(held -> isBetter(held, own) && !continues(held, own))
         .findFirst()
         .map(
             held ->

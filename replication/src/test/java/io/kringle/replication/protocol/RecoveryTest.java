@@ -279,6 +279,26 @@ class RecoveryTest {
         .isEqualTo(new Backups.SetAside(middle, false));
   }
 
+  @Test
+  void setsAsideAReplicaWhoseWholeRangeHasContinuedInAnotherLineage() {
+    grow(3);
+    killForGood(cluster.node(1), cluster.node(2));
+    cluster.node(1).restartWithEmptyDisk();
+    cluster.run(Duration.ofSeconds(2));
+    Cluster.Node last = cluster.node(0);
+    long arc = arcOf(last, "key 1");
+    Arc range = last.replication.groups.byArc().get(arc).replica.range();
+    answerSurveysWithArc(last, range, RecoveryFence.lastOfLineage(0) + 1);
+
+    Recovery recovery = found(last.recover(arc, RecoveryConsent.LOSE_WRITES));
+    cluster.run(Duration.ofSeconds(1));
+
+    assertThat(recovery.continued()).containsExactly(range);
+    assertThat(last.groups()).noneMatch(group -> group.replica.range().overlaps(range));
+    assertThat(last.replication.backups().setAside().values())
+        .containsExactly(new Backups.SetAside(range, false));
+  }
+
   private static List<String> keysIn(Arc range) {
     return IntStream.range(0, RECORDS)
         .mapToObj(i -> "key " + i)
