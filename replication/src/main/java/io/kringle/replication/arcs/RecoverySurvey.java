@@ -246,10 +246,13 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
   private static boolean isElectable(
       ReplicaInfo candidate, Collection<ReplicaInfo> voters, Configuration group) {
     List<ReplicaInfo> votes = voters.stream().filter(voter -> !isAhead(voter, candidate)).toList();
+    // A candidate that lacks the latest change may count more voters than the group has.
+    int intactQuorum =
+        candidate.generation() < group.generation() ? group.majority() : group.intactQuorum();
     return candidate.complete()
         && candidate.integrity() != Integrity.DIVERGED
         && votes.size() >= group.majority()
-        && votes.stream().filter(RecoverySurvey::isIntact).count() >= group.intactQuorum();
+        && votes.stream().filter(RecoverySurvey::isIntact).count() >= intactQuorum;
   }
 
   private static boolean isIntact(ReplicaInfo held) {

@@ -338,6 +338,35 @@ class RecoveryTest {
         };
   }
 
+  /** The intact voter may still count a third, and then needs two intact votes. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void pairWithOneIntactVoterIsAMajorityOnlyIfThatKnowsOfThePair(int missedChanges) {
+    grow(2);
+    RaftGroup group = cluster.node(0).groups().get(0);
+    Replica own = group.replica;
+    own.diverged();
+    long generation = own.generation() - missedChanges;
+    RecoveryMessage.ReplicaInfo intact =
+        new RecoveryMessage.ReplicaInfo(
+            own.arc,
+            own.range().from(),
+            own.range().to(),
+            generation,
+            own.term(),
+            own.log.last(),
+            own.log.lastTerm(),
+            true,
+            new ArcMeta.Age(generation, own.log.last()),
+            Integrity.INTACT,
+            false);
+    RecoverySurvey.Response answer =
+        new RecoverySurvey.Response(cluster.node(1).peer, List.of(intact));
+
+    assertThat(new RecoverySurvey(group, List.of(answer)).result().obstacles())
+        .hasSize(1 - missedChanges);
+  }
+
   /** A learner hears nothing of the voters, but may have the best replica. */
   @Test
   void votersThatReportDamageAreNoAvailableMajority() {
