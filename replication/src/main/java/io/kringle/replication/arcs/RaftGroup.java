@@ -123,7 +123,7 @@ public final class RaftGroup implements RoleTransitions {
     inbox.on(LogMessage.AppendReply.class, this::onReply);
     inbox.on(SnapshotMessage.SnapshotStatus.class, this::onReply);
     inbox.on(AuditReport.class, this::audited);
-    inbox.on(StaleCheck.class, (from, check) -> replica.notifyRemoved(from, check.generation()));
+    inbox.on(StaleCheck.class, this::checked);
     inbox.on(MemberMessage.Removed.class, (from, removed) -> removed(removed));
     inbox.on(
         MemberMessage.Leave.class, (from, leave) -> node.leavingPeers.add(from, node.world.now()));
@@ -186,6 +186,13 @@ public final class RaftGroup implements RoleTransitions {
 
   private void audited(Peer from, AuditReport report) {
     leader().ifPresent(leader -> leader.audited(from, report));
+  }
+
+  private void checked(Peer from, StaleCheck check) {
+    replica.notifyRemoved(from, check.generation());
+    if (!replica.configuration().includes(from)) {
+      leading.ifPresent(lead -> lead.heardFromFormerMember(check.generation()));
+    }
   }
 
   private void removed(MemberMessage.Removed removed) {

@@ -61,6 +61,7 @@ public final class Leadership {
   private boolean recording;
 
   private boolean over;
+  private boolean isGenerationBehind;
   private Timer tick = Timer.NONE;
   private Timer lazyTimer = Timer.NONE;
   private Timer noticeTimer = Timer.NONE;
@@ -133,6 +134,21 @@ public final class Leadership {
         && RecoveryFence.mayFollow(generation)) {
       change(resumption(generation));
     }
+  }
+
+  /**
+   * Notes the generation of a replica that is no member. It can be higher than the group's if old
+   * copies of disks have lost a change, and the replica then ignores the news of its removal.
+   */
+  public void heardFromFormerMember(long generation) {
+    isGenerationBehind |= generation > replica.generation();
+  }
+
+  /** Returns whether a former member has had a higher generation since the last call. */
+  public boolean pollGenerationBehind() {
+    boolean result = isGenerationBehind;
+    isGenerationBehind = false;
+    return result;
   }
 
   /** Whether everything that any leader has committed so far is applied. */

@@ -15,8 +15,10 @@ import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.backup.BackupMessage;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.DiskMessage;
+import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.messages.stored.TermStart;
+import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -95,6 +97,31 @@ class OutdatedDiskTest {
     assertThat(cluster.node(1).hasNoticedLoss()).isTrue();
     assertThat(outdated()).isEqualTo(1);
     assertAllHave("second");
+  }
+
+  /** Such a replica is left if old copies have lost the change that added it. */
+  @Test
+  void leaderRaisesItsGenerationToThatOfAFormerMember() {
+    grow(4);
+    Replica led = cluster.leaders().get(0).replica;
+    Cluster.Node leader = cluster.node(led.node.self());
+    Cluster.Node former =
+        cluster.live().stream()
+            .filter(node -> !led.configuration().includes(node.peer))
+            .findFirst()
+            .orElseThrow();
+    long generation = led.generation() + 2;
+    List<Peer> voters = led.configuration().voters();
+    MemberMessage check =
+        new MemberMessage.StaleCheck(led.arc, generation, led.term(), Optional.empty());
+
+    for (int i = 0; i < 4; i++) {
+      leader.later(Duration.ZERO, () -> leader.replication.received(former.peer, check));
+      cluster.run(Duration.ofSeconds(5));
+    }
+
+    assertThat(led.generation()).isEqualTo(generation);
+    assertThat(led.configuration().voters()).isEqualTo(voters);
   }
 
   /** What the leader knew of the others is on its disk. */

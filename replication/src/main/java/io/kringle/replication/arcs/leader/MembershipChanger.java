@@ -88,6 +88,9 @@ public final class MembershipChanger implements Leadership.Placement {
       rollBackMerge(now.merging().get());
     } else if (node.absences.contains(node.self())) {
       transferBeforeStop(now);
+    } else if (leadership.pollGenerationBehind()) {
+      // A change that keeps the members raises the generation.
+      change(now.voters(), now.learners());
     } else {
       neighbourhoods
           .around(now)
