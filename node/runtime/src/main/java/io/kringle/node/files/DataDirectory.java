@@ -58,7 +58,6 @@ import org.slf4j.Logger;
  */
 public final class DataDirectory implements AutoCloseable {
   private static final String RECORDS = "records";
-  private static final String BLOBS = "blobs";
   private static final String LOCK = "lock";
   private static final String SCRATCH = "scratch";
   private static final String ANOTHER_DIRECTORY =
@@ -178,13 +177,13 @@ public final class DataDirectory implements AutoCloseable {
 
   /**
    * Rejects entries that the node cannot use, as after one start as root. It would otherwise find
-   * them only when it needs them. Keys and settings may be read-only.
+   * them only when it needs them. Keys and settings may be read-only. So may blobs: the node
+   * reports that, and serves everything else.
    */
   static void requireAccess(Path path, Predicate<Path> isReadable, Predicate<Path> isWritable) {
     try {
       requireAll(path, "read", isReadable);
       requireAll(path.resolve(RECORDS), "read and write", isReadable.and(isWritable));
-      requireAll(path.resolve(BLOBS), "read and write", isReadable.and(isWritable));
     } catch (IOException | DirectoryIteratorException failed) {
       throw NodeFiles.failure("cannot use the data directory " + path, failed);
     }

@@ -66,7 +66,7 @@ class DataDirectoryTest {
 
   /** The permissions are simulated, because root may use every file. */
   @ParameterizedTest
-  @CsvSource({"blobs, true", "blobs/0a.data, true", "records/CURRENT, true", "node.key, false"})
+  @CsvSource({"blobs, false", "blobs/0a.data, false", "records/CURRENT, true", "node.key, false"})
   void anEntryThatTheNodeCannotUseRefusesTheStart(String name, boolean isWritten)
       throws IOException {
     Path entry = Files.createDirectories(temporary.resolve(name));
