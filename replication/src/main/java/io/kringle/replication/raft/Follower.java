@@ -41,7 +41,9 @@ public final class Follower {
   /** The commit index in the leader's first message of this term. */
   private OptionalLong firstCommit = OptionalLong.empty();
 
+  /** Outlasts a term, because a leader that waits for this voter soon steps down. */
   private OptionalLong askedForLogAt = OptionalLong.empty();
+
   private long round;
   private boolean replyDue;
 
@@ -66,7 +68,6 @@ public final class Follower {
     verified = 0;
     committed = 0;
     firstCommit = OptionalLong.empty();
-    askedForLogAt = OptionalLong.empty();
     round = 0;
     replica.lease.termEnded();
     replyDue = false;
@@ -136,6 +137,7 @@ public final class Follower {
           replica);
       return;
     }
+    askedForLogAt = OptionalLong.empty();
     List<Entry> taken = acceptable(entries);
     take(append, taken);
     verified = Math.max(verified, append.previous() + taken.size());

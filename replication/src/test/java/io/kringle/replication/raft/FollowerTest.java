@@ -14,6 +14,7 @@ import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -67,6 +68,30 @@ final class FollowerTest {
     LogMessage.AppendReply answer = answerTo(LEADER);
     assertThat(answer.accepted()).isTrue();
     assertThat(answer.index()).isEqualTo(2);
+  }
+
+  /** A leader that needs this voter steps down sooner than the follower would give up. */
+  @Test
+  void stopsAskingForTheLogEvenIfLeadersKeepChanging() {
+    assertThat(follower.asksForLog(LEADER)).isTrue();
+
+    here.world.run(Duration.ofSeconds(3));
+    follower.forgetTerm();
+    assertThat(follower.asksForLog(OTHER)).isTrue();
+    here.world.run(Duration.ofSeconds(3));
+    follower.forgetTerm();
+
+    assertThat(follower.asksForLog(LEADER)).isFalse();
+  }
+
+  @Test
+  void asksForTheLogAgainAfterItHasMatchedALeader() {
+    assertThat(follower.asksForLog(LEADER)).isTrue();
+    here.world.run(Duration.ofSeconds(6));
+
+    append(LEADER, 1, 0, 0, 0);
+
+    assertThat(follower.asksForLog(LEADER)).isTrue();
   }
 
   @Test
