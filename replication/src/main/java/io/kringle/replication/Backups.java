@@ -48,7 +48,7 @@ public interface Backups {
   /** Dismisses the possible loss of every arc that was recovered; reports whether any had one. */
   void dismissLoss(Consumer<Result<Boolean>> done);
 
-  /** A replica that was set aside; {@code hasGaps} if damage has taken some of its records. */
+  /** A replica that was set aside; {@code hasGaps} if it lacks some of its records. */
   record SetAside(Arc range, boolean hasGaps) {}
 
   /** Returns the replicas that this node has set aside, by number. */

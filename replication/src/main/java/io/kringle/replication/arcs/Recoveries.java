@@ -206,11 +206,12 @@ public final class Recoveries {
             .configuration()
             .recovered(
                 RecoveryFence.by(
-                    replica.arc, replica.configuration(), generation, node.world.random()),
+                        replica.arc, replica.configuration(), generation, node.world.random())
+                    .after(replica.age().index()),
                 node.self());
     Batch batch = node.storage.batch();
     if (!found.complete()) {
-      group.subjects.menders.forEach(mender -> mender.accept(replica, batch));
+      group.subjects.mend(replica.range(), batch);
     }
     replace(
         group,

@@ -15,6 +15,7 @@ import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RecoveryFence;
+import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
@@ -233,9 +234,7 @@ public final class SenderVerification {
     } else if (fence.isPresent() && report.reply().leaderless()) {
       // Only a leader shows that the new lineage still has the data.
       group.superseded();
-    } else if (fence.isPresent()
-        && group.replica.hasOwnHistory()
-        && fence.get().mayLack(group.replica.lastApplied())) {
+    } else if (fence.isPresent() && mayHaveLostWrites(group.replica, fence.get())) {
       group.setAsideLostWrites(OptionalLong.of(fence.get().generation()));
     } else if (fence.isPresent()) {
       LOG.warn(
@@ -266,5 +265,17 @@ public final class SenderVerification {
               node.world.now() + CONFIRMATION_TTL));
       again.run();
     }
+  }
+
+  /**
+   * Whether a replica may have writes that no operator has given up. A recovery prefers a complete
+   * replica to an incomplete one that is further on, so the operator could not choose the latter.
+   */
+  private static boolean mayHaveLostWrites(Replica replica, RecoveryFence fence) {
+    boolean wasPassedOver =
+        !replica.hasAllRecords()
+            && replica.arc == fence.arc()
+            && replica.age().index() > fence.lastIndex();
+    return wasPassedOver || (replica.hasOwnHistory() && fence.mayLack(replica.lastApplied()));
   }
 }

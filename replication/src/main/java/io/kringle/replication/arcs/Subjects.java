@@ -3,7 +3,7 @@ package io.kringle.replication.arcs;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.LeaderDuty;
-import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Arc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -14,15 +14,20 @@ import java.util.function.Function;
  * adds to every replica and to every leader, before the first replica exists.
  */
 public final class Subjects {
-  final List<BiConsumer<Replica, ArcStorage.Batch>> menders = new ArrayList<>();
+  private final List<BiConsumer<Arc, ArcStorage.Batch>> menders = new ArrayList<>();
   final List<Function<ArcLeader, LeaderDuty>> duties = new ArrayList<>();
 
   /**
    * Adds an action that makes the rows of an incomplete replica fit together, when an operator
-   * forces it to continue alone.
+   * forces it to continue alone, or when it is set aside.
    */
-  public void addMender(BiConsumer<Replica, ArcStorage.Batch> mender) {
+  public void addMender(BiConsumer<Arc, ArcStorage.Batch> mender) {
     menders.add(mender);
+  }
+
+  /** Adds the changes of all menders to a batch. Blocks while they read the whole range. */
+  public void mend(Arc range, ArcStorage.Batch batch) {
+    menders.forEach(mender -> mender.accept(range, batch));
   }
 
   /** Gives each leader a duty, which may use those that were added before. */

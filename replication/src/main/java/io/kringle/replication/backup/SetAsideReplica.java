@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param pages the number of pages so far
  * @param last the key of the last row that was moved into a page
  * @param isComplete whether all rows have been moved
- * @param hasGaps whether damage to the disk has taken any of its rows
+ * @param hasGaps whether rows are missing, after damage to the disk or an unfinished copy
  * @param divergedIn the replica's generation if the other replicas have lost entries that it had
  *     committed; otherwise 0
  */

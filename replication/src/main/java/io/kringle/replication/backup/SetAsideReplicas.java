@@ -56,9 +56,24 @@ public final class SetAsideReplicas {
 
   private void update(long number, SetAsideReplica replica) {
     byNumber.put(number, replica);
-    if (!replica.isComplete()) {
+    if (replica.hasGaps() && replica.pages() == 0) {
+      node.world.after(Duration.ZERO, () -> mend(number, replica));
+    } else if (!replica.isComplete()) {
       node.world.after(Duration.ZERO, () -> movePage(number, replica));
     }
+  }
+
+  /** A restore takes the rows as they are, so they must fit together before the first one moves. */
+  private void mend(long number, SetAsideReplica replica) {
+    ArcStorage.Batch batch = node.storage.batch();
+    client.server().groups.subjects.mend(replica.range(), batch);
+    node.storage.commit(
+        batch,
+        result -> {
+          if (result.isOk()) {
+            movePage(number, replica);
+          }
+        });
   }
 
   /**
@@ -113,8 +128,7 @@ public final class SetAsideReplicas {
       if (value.isEmpty()) {
         node.counters.damaged++;
         isDamaged = true;
-      } else if (!StorageKeys.isDisposable(each.id(), each.key())
-          && StorageKeys.keyOfOutdatedItem(each.key()).isEmpty()) {
+      } else if (!StorageKeys.isDisposable(each.id(), each.key())) {
         rows.addAll(BackupRows.of(last, each, value.get()));
         last = Optional.of(new ArcStorage.RecordKey(each.id(), each.key()));
       }

@@ -1,12 +1,13 @@
 package io.kringle.replication.ledgers;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
-import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
@@ -41,13 +42,9 @@ final class LedgerMender {
   }
 
   /** Adds the changes to a batch. Blocks while it reads the whole arc. */
-  static void mend(Replica replica, ArcStorage.Batch batch) {
-    LedgerMender mender = new LedgerMender(batch, replica.node.codec);
-    replica
-        .node
-        .storage
-        .scanAll(replica.range(), Optional.empty(), CHUNK_BYTES)
-        .forEach(mender::visit);
+  static void mend(ReplicationContext node, Arc range, ArcStorage.Batch batch) {
+    LedgerMender mender = new LedgerMender(batch, node.codec);
+    node.storage.scanAll(range, Optional.empty(), CHUNK_BYTES).forEach(mender::visit);
     mender.finish();
   }
 

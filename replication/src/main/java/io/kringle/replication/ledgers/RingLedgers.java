@@ -60,7 +60,8 @@ public final class RingLedgers implements Ledgers {
   /** Registers the leader and the requests. */
   public void register() {
     server.node.onLeadershipChanged(() -> listeners.forEach(Listener::onLeadershipChanged));
-    server.groups.subjects.addMender(LedgerMender::mend);
+    server.groups.subjects.addMender(
+        (range, batch) -> LedgerMender.mend(server.node, range, batch));
     server.groups.subjects.addDuty(leader -> new LedgerLeader(leader, listeners, backlogs));
     server.on(LedgerMessage.Add.class, this::add);
     server.on(LedgerMessage.AddAll.class, this::addAll);

@@ -7,6 +7,7 @@ import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.replication.Reads;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.Write;
+import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.Intent;
@@ -115,14 +116,12 @@ public final class RecordRows {
   }
 
   /** Removes the records of an incomplete replica that lack a value. Reads the whole arc. */
-  static void mend(Replica replica, ArcStorage.Batch batch) {
-    replica
-        .node
-        .storage
-        .scanAll(replica.range(), Optional.empty(), 1 << 20)
+  static void mend(ReplicationContext node, Arc range, ArcStorage.Batch batch) {
+    node.storage
+        .scanAll(range, Optional.empty(), 1 << 20)
         .filter(row -> RecordChecksum.isLarge(row.record()))
-        .filter(row -> read(replica, row.id(), row.key()).isEmpty())
-        .forEach(row -> replica.node.keyIndex.removeRecord(batch, row.id(), row.key()));
+        .filter(row -> read(node.codec, ArcMarks.NONE, node.storage, row.id(), row.key()).isEmpty())
+        .forEach(row -> node.keyIndex.removeRecord(batch, row.id(), row.key()));
   }
 
   /** The rows of a storage, or of a snapshot of it. */

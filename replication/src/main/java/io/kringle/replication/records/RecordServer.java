@@ -41,7 +41,7 @@ public final class RecordServer {
 
   /** Registers the leader and the requests. */
   public void register() {
-    groups.subjects.addMender(RecordRows::mend);
+    groups.subjects.addMender((range, batch) -> RecordRows.mend(node, range, batch));
     groups.subjects.addDuty(
         leader -> new RecordLeader(leader, (key, done) -> alarmListener.onAlarm(key, done)));
     server.on(RecordMessage.Read.class, this::read);

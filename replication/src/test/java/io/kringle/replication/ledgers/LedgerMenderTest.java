@@ -61,7 +61,7 @@ final class LedgerMenderTest {
     storage.commit(rows, result -> {});
 
     ArcStorage.Batch mended = storage.batch();
-    LedgerMender.mend(here.replica, mended);
+    LedgerMender.mend(here.node, here.replica.range(), mended);
     storage.commit(mended, result -> {});
 
     Ledgers.Page page = new LedgerReader(here.replica).page(LEDGER, 0).orElseThrow();

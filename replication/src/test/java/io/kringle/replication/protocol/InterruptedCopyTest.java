@@ -8,15 +8,12 @@ import io.kringle.replication.Backups;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.arcs.RaftGroup;
-import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.SnapshotMessage;
-import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.TermStart;
 import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,7 +86,7 @@ final class InterruptedCopyTest {
   void removalByAnotherHistorySetsTheOutdatedRecordsAside() {
     Replica replica = copying();
 
-    remove(replica, List.of(new TermStart(1, replica.term() + 1)));
+    Removals.tell(cluster, replica, List.of(new TermStart(1, replica.term() + 1)));
 
     assertThat(stale.replication.backups().setAside().values())
         .singleElement()
@@ -100,7 +97,7 @@ final class InterruptedCopyTest {
   void removalByTheSameHistoryDeletesTheOutdatedRecords() {
     Replica replica = copying();
 
-    remove(replica, replica.history().orElseThrow().starts());
+    Removals.tell(cluster, replica, replica.history().orElseThrow().starts());
 
     assertThat(stale.replication.backups().setAside()).isEmpty();
   }
@@ -144,23 +141,5 @@ final class InterruptedCopyTest {
 
     assertThat(replica.isAlive()).isTrue();
     assertThat(replica.log.base()).isEqualTo(index);
-  }
-
-  private void remove(Replica replica, List<TermStart> terms) {
-    MemberMessage.Removed removed =
-        new MemberMessage.Removed(
-            replica.arc,
-            replica.generation() + 1,
-            replica.term(),
-            List.of(),
-            Optional.empty(),
-            List.of(new CommittedTerms(replica.arc, replica.commit() + 1, terms)));
-    cluster.partition(List.of(stale));
-    for (int i = 0; i < 15 && !replica.isRetired(); i++) {
-      stale.later(Duration.ZERO, () -> stale.replication.received(cluster.node(0).peer, removed));
-      cluster.run(Duration.ofSeconds(1));
-    }
-    assertThat(replica.isRetired()).isTrue();
-    cluster.run(Duration.ofSeconds(1));
   }
 }

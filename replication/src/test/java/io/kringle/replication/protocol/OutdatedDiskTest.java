@@ -7,18 +7,22 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Backups;
+import io.kringle.replication.Integrity;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.backup.BackupMessage;
+import io.kringle.replication.context.ManualWorld;
 import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.MemberMessage;
+import io.kringle.replication.messages.stored.ArcMeta;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.messages.stored.TermStart;
 import io.kringle.replication.raft.Replica;
+import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -508,6 +512,57 @@ class OutdatedDiskTest {
 
     write("again");
     assertAllHave("again");
+  }
+
+  @Test
+  void recoveryFromAnOldCopySetsAsideLaterRecordsThatLackTheirLog() {
+    grow(3);
+    cluster.run(LONG);
+    List<Disk> copies = List.of(cluster.node(1).disk.copy(), cluster.node(2).disk.copy());
+    write("second");
+    cluster.run(Duration.ofSeconds(1));
+    cluster.all().forEach(Cluster.Node::kill);
+    cluster.forgetDecisions();
+    Cluster.Node witness = cluster.node(0);
+    witness.disk = salvagedWithoutLogs(witness.disk);
+    cluster.node(1).disk = copies.get(0);
+    cluster.node(2).disk = copies.get(1);
+
+    cluster.all().forEach(Cluster.Node::restart);
+    cluster.run(LONG);
+
+    assertThat(cluster.leaders()).isEmpty();
+    for (RaftGroup group : cluster.node(1).groups()) {
+      assertThat(cluster.node(1).recover(group.replica.arc, RecoveryConsent.LOSE_WRITES))
+          .as(cluster::describe)
+          .matches(result -> result.fold(Recovery::recovered, failure -> false));
+    }
+    cluster.run(Duration.ofSeconds(20));
+    settle();
+    assertAllHave("first");
+    assertHasSetAsideLostWrites(witness);
+  }
+
+  /** Returns what {@link Salvage} leaves of a disk whose logs are unreadable. */
+  private static Disk salvagedWithoutLogs(Disk disk) {
+    Codec codec = Cluster.codec();
+    ManualWorld world = new ManualWorld();
+    ArcStorage storage = disk.open(world);
+    ArcStorage.Batch batch = storage.batch();
+    for (ArcStorage.Meta stored : storage.metas()) {
+      if (codec.decode(stored.meta().array()) instanceof ArcMeta meta) {
+        List<ArcStorage.LogEntry> log = storage.log(stored.arc(), 1, Long.MAX_VALUE, 1 << 20);
+        long last = log.isEmpty() ? meta.applied() : log.get(log.size() - 1).index();
+        ArcMeta kept =
+            ArcMeta.keepingRecords(
+                meta.configuration(), meta.term(), last, meta.marks(), meta.time());
+        batch.removeLog(stored.arc(), 1, last);
+        batch.putMeta(stored.arc(), Bytes.of(codec.encode(kept)));
+      }
+    }
+    storage.commit(batch, result -> {});
+    world.run(Duration.ofSeconds(1));
+    return disk.reporting(Integrity.DAMAGED);
   }
 
   @Test

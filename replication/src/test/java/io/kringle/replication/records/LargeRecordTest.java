@@ -185,7 +185,7 @@ final class LargeRecordTest {
     Replica replica = loseValue();
     ArcStorage.Batch batch = replica.node.storage.batch();
 
-    RecordRows.mend(replica, batch);
+    RecordRows.mend(replica.node, replica.range(), batch);
     replica.node.storage.commit(batch, result -> {});
 
     assertThat(read()).isEmpty();

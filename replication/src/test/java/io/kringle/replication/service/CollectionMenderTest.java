@@ -4,20 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.RecoveryConsent;
 import io.kringle.common.Result;
+import io.kringle.replication.Backups;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.IncompleteItems;
 import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.backup.BackupMessage.Content;
+import io.kringle.replication.backup.BackupMessage.Row;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.TermStart;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.LimitedTransfer;
 import io.kringle.replication.protocol.Operator;
 import io.kringle.replication.protocol.Outcomes;
+import io.kringle.replication.protocol.Removals;
 import io.kringle.replication.protocol.ServiceMessages.Add;
 import io.kringle.replication.protocol.ServiceMessages.Get;
 import io.kringle.replication.protocol.ServiceMessages.Sum;
 import io.kringle.ring.Id;
+import io.kringle.spi.BackupService.Page;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -28,6 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A feature mends its collections before an incomplete replica continues alone. */
 final class CollectionMenderTest {
   private static final Duration WAIT = Duration.ofSeconds(10);
+  private static final CollectionKind KIND = new CollectionKind(200);
+  private static final Id SUMS = KIND.collection("sums");
 
   private final Operator ring =
       Operator.ofRing(
@@ -109,14 +119,50 @@ final class CollectionMenderTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 8, Integer.MAX_VALUE})
   void keepsMovedItemsWhereverTheCopyStops(int chunks) {
-    CollectionKind kind = new CollectionKind(200);
-    Id sums = kind.collection("sums");
+    ServiceClient client = copyMovedItems(chunks);
+    Cluster cluster = ring.cluster();
+    Cluster.Node last = cluster.node(2);
+    cluster.node(0).kill();
+    cluster.node(1).kill();
+    cluster.run(WAIT);
+
+    last.groups().forEach(group -> last.recover(group.replica.arc, RecoveryConsent.LOSE_RECORDS));
+
+    assertThat(last.<Sum>call(done -> client.call(SUMS, new Get(), done)))
+        .isEqualTo(Result.ok(new Sum(200 * 201 / 2)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 8})
+  void setsAsideMovedItemsWhereverTheCopyStops(int chunks) {
+    copyMovedItems(chunks);
+    Cluster.Node last = ring.cluster().node(2);
+    RaftGroup group =
+        last.groups().stream()
+            .filter(each -> each.replica.range().contains(SUMS))
+            .findFirst()
+            .orElseThrow();
+    Removals.tell(
+        ring.cluster(), group.replica, List.of(new TermStart(1, group.replica.term() + 1)));
+
+    Backups backups = last.replication.backups();
+    long number = backups.setAside().keySet().iterator().next();
+    Result<Page> page = last.call(done -> backups.readSetAside(number, Optional.empty(), done));
+
+    assertThat(((Content) Cluster.codec().decode(Outcomes.valueOf(page).content())).rows())
+        .map(Row::key)
+        .filteredOn(key -> key.contains("part ") || key.contains("postponed "))
+        .hasSize(200);
+  }
+
+  /** Lets the third node receive some chunks of a copy, in which all items have later keys. */
+  private ServiceClient copyMovedItems(int chunks) {
     Cluster cluster = ring.cluster();
     List<ServiceClient> clients =
-        cluster.live().stream().map(node -> serve(node, kind, items -> {})).toList();
+        cluster.live().stream().map(node -> serve(node, KIND, items -> {})).toList();
     Consumer<Add> send =
         add ->
-            Outcomes.valueOf(ring.node().<Sum>call(done -> clients.get(0).call(sums, add, done)));
+            Outcomes.valueOf(ring.node().<Sum>call(done -> clients.get(0).call(SUMS, add, done)));
     LongStream.rangeClosed(1, 200).mapToObj(Add::new).forEach(send);
     ring.settle();
     Cluster.Node last = cluster.node(2);
@@ -126,17 +172,10 @@ final class CollectionMenderTest {
     cluster.lost =
         message -> message instanceof SnapshotMessage.Chunk && received.incrementAndGet() > chunks;
     last.restart();
-    ServiceClient client = serve(last, kind, CollectionMenderTest::removeMoved);
+    ServiceClient client = serve(last, KIND, CollectionMenderTest::removeMoved);
     cluster.run(WAIT);
     assertThat(received).hasValueGreaterThan(1);
     assertThat(cluster.replicasAgree()).isEqualTo(chunks == Integer.MAX_VALUE);
-    cluster.node(0).kill();
-    cluster.node(1).kill();
-    cluster.run(WAIT);
-
-    last.groups().forEach(group -> last.recover(group.replica.arc, RecoveryConsent.LOSE_RECORDS));
-
-    assertThat(last.<Sum>call(done -> client.call(sums, new Get(), done)))
-        .isEqualTo(Result.ok(new Sum(200 * 201 / 2)));
+    return client;
   }
 }

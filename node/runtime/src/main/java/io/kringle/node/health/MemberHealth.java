@@ -268,7 +268,8 @@ public final class MemberHealth extends HealthCheck implements RingListener {
             kept.range().to().brief(),
             number,
             kept.hasGaps()
-                ? ". Some of that data was unreadable, and is missing in the backup"
+                ? ". Some of that data was unreadable or not yet copied, and is missing in the"
+                    + " backup"
                 : "");
   }
 

@@ -183,7 +183,7 @@ final class MemberHealthTest {
         .contains("--set-aside 000000000000002a", "arc discard 000000000000002a")
         .doesNotContain("unreadable");
     assertThat(MemberHealth.setAside(42, new Backups.SetAside(Arc.CIRCLE, true)))
-        .contains("unreadable, and is missing in the backup");
+        .contains("unreadable or not yet copied, and is missing in the backup");
   }
 
   @Test

@@ -23,8 +23,9 @@ import java.util.random.RandomGenerator;
  * @param former at most {@value #MAX_FORMER} former members
  * @param emptied the generation with which the range was last declared empty; 0: never
  * @param origin the generation from which the arc has resumed by itself; 0 if an operator decided
- * @param lastIndex the end of the log from which it has resumed by itself
- * @param terms the last {@value #MAX_TERMS} terms of that log, oldest first
+ * @param lastIndex the end of the log from which it has continued
+ * @param terms the last {@value #MAX_TERMS} terms of that log, oldest first, if the arc has resumed
+ *     by itself
  */
 public record RecoveryFence(
     long arc,
@@ -69,6 +70,11 @@ public record RecoveryFence(
         0,
         0,
         List.of());
+  }
+
+  /** Returns this fence with the last entry that the recovered records may reflect. */
+  public RecoveryFence after(long last) {
+    return new RecoveryFence(arc, from, to, generation, former, emptied, origin, last, terms);
   }
 
   /** Returns this fence as that of an {@link Entry.Resume}, which ends a log of this generation. */

@@ -12,7 +12,6 @@ import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.RowRead;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored.CollectionItem;
-import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.LinkedHashSet;
@@ -22,19 +21,19 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Lets each feature mend its collections in an incomplete replica that is forced to continue alone.
- * It also gets the items back that an unfinished copy had removed. Disposable collections, such as
- * caches, are emptied instead.
+ * Lets each feature mend its collections in an incomplete replica that is set aside or continues
+ * alone. It also gets the items back that an unfinished copy had removed. Disposable collections,
+ * such as caches, are emptied instead.
  */
 record CollectionMender(ReplicationContext node, CollectionHandlers handlers) {
   private static final int CHUNK_BYTES = 1 << 20;
   private static final Change NONE = new Change(List.of(), List.of());
 
   /** Adds the changes to a batch. Blocks while it reads the whole arc. */
-  void mend(Replica replica, ArcStorage.Batch batch) {
+  void mend(Arc range, ArcStorage.Batch batch) {
     Set<Id> collections = new LinkedHashSet<>();
     node.storage
-        .scanAll(replica.range(), Optional.empty(), CHUNK_BYTES)
+        .scanAll(range, Optional.empty(), CHUNK_BYTES)
         .forEach(
             row -> {
               if (StorageKeys.isDisposable(row.id(), row.key())) {
