@@ -5,6 +5,8 @@ import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.messages.EntityMessage;
+import io.kringle.entities.messages.EntityMessage.Failed;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.InDoubt;
 import io.kringle.entities.messages.EntityMessage.NotOwner;
@@ -181,7 +183,7 @@ final class DurableActivation extends Activation {
     List<EntityBatch.TimedCommand> calls = new ArrayList<>(requests.size());
     Map<String, Outcome> recalled = new HashMap<>();
     for (Request each : requests) {
-      String key = each.command.request.command().idempotencyKey();
+      String key = each.command.idempotencyKey();
       Optional<Segment> segment =
           ReplyArchive.find(snapshot.metadata(), key, millis() + clockOffset);
       segment.flatMap(found -> archive.recall(found, key)).ifPresent(old -> recalled.put(key, old));
@@ -193,6 +195,7 @@ final class DurableActivation extends Activation {
         }
         break;
       }
+      each.command.sharedFailure.ifPresent(failure -> recalled.putIfAbsent(key, failure));
       each.command.limitWait(backlog());
       each.command.timing.start(host.world().now());
       calls.add(new EntityBatch.TimedCommand(each.command, each.deadline + clockOffset));
@@ -378,6 +381,7 @@ final class DurableActivation extends Activation {
     EntitySnapshot after = output.snapshot();
     snapshot = after;
     conflicts = 0;
+    shareFailures(output.responses());
     respondToBatch(output.responses()::get);
     List<Consumer<Message>> woken = wakes.subList(0, wakesInBatch);
     woken.forEach(respond -> respond.accept(Handled.NO_REPLY));
@@ -395,6 +399,25 @@ final class DurableActivation extends Activation {
     } else {
       inbox.cleanUp(after.metadata(), input.isWoken() && after.state().isEmpty(), millis());
       resume();
+    }
+  }
+
+  /**
+   * An idempotency key remembers no exception. But a retry that is already waiting gets it, or a
+   * handler that fails after its caller has retried would run again and again.
+   */
+  private void shareFailures(List<EntityMessage> responses) {
+    for (int i = 0; i < requestsInBatch; i++) {
+      QueuedCommand ran = requests.get(i).command;
+      if (responses.get(i) instanceof Failed failure
+          && failure.kind() == Failure.Kind.REFUSED
+          && ReceiptTable.isKeyed(ran.request)
+          && ran.sharedFailure.isEmpty()) {
+        requests.stream()
+            .skip(requestsInBatch)
+            .filter(waiting -> waiting.command.idempotencyKey().equals(ran.idempotencyKey()))
+            .forEach(waiting -> waiting.command.sharedFailure = Optional.of(failure));
+      }
     }
   }
 

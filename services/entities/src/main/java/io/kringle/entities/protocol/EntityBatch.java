@@ -83,7 +83,8 @@ final class EntityBatch {
    *
    * @param acknowledgements the last message that each receiver has handled
    * @param isWoken whether the alarm has fired, and so must be set again
-   * @param recalled the archived outcomes for the idempotency keys of the calls
+   * @param recalled the archived replies and the shared failures for the idempotency keys of the
+   *     calls
    */
   record Input(
       Map<Receiver, Long> acknowledgements,

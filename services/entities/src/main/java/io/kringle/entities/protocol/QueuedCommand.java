@@ -27,6 +27,9 @@ public final class QueuedCommand {
   /** Whether it has passed a rejected command of its sender. */
   final boolean hasPassed;
 
+  /** The failure of a command with the same idempotency key, which ran while this one waited. */
+  Optional<Failed> sharedFailure = Optional.empty();
+
   private volatile long latestStart;
   private volatile OptionalLong cancelledAt = OptionalLong.empty();
 
@@ -48,6 +51,10 @@ public final class QueuedCommand {
       obstacle = OVERDUE;
     }
     return Optional.ofNullable(obstacle);
+  }
+
+  String idempotencyKey() {
+    return request.command().idempotencyKey();
   }
 
   long within() {

@@ -47,7 +47,7 @@ final class ReceiptTable {
   private final Map<String, KeyedReply> keyed = new LinkedHashMap<>();
   private final List<Segment> archive = new ArrayList<>(0);
 
-  /** The archived outcomes for the idempotency keys of this batch. */
+  /** The archived replies and the shared failures for the idempotency keys of this batch. */
   private Map<String, Outcome> recalled = Collections.emptyMap();
 
   private long receiptBytes;
@@ -184,7 +184,8 @@ final class ReceiptTable {
     caller.last = request.sequence();
     caller.expires = Math.max(caller.expires, deadline + RETENTION_MILLIS);
     String key = request.command().idempotencyKey();
-    if (outcome.equals(KEY_REUSED) || (recalled.containsKey(key) && !keyed.containsKey(key))) {
+    if (outcome.equals(KEY_REUSED)
+        || (recalled.get(key) instanceof Handled && !keyed.containsKey(key))) {
       return;
     }
     if (isKeyed(request) && outcome instanceof Handled handled) {

@@ -1,6 +1,7 @@
 package io.kringle.entities.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.CallOptions;
 import io.kringle.DurableEntity;
@@ -19,6 +20,7 @@ final class RunningCommandsTest extends AccountRing {
       EntityType.of("counter", Integer.class, Integer.class);
 
   private final AtomicInteger runs = new AtomicInteger();
+  private volatile boolean isFailing;
 
   private Registration host(int node) {
     KringleClock clock = ring.node(node).clock();
@@ -32,6 +34,9 @@ final class RunningCommandsTest extends AccountRing {
                 (count, amount, effect) -> {
                   runs.incrementAndGet();
                   clock.sleep(Duration.ofSeconds(3));
+                  if (isFailing) {
+                    throw new IllegalStateException("out of order");
+                  }
                   return effect.persist(count + amount).reply(count + amount);
                 }));
   }
@@ -52,6 +57,21 @@ final class RunningCommandsTest extends AccountRing {
 
     assertThat(get(add())).isOne();
     assertThat(runs).hasValue(1);
+  }
+
+  @Test
+  void onlyARetryThatIsAlreadyWaitingSharesTheFailure() {
+    host(addClient());
+    isFailing = true;
+    KringleFuture<Integer> abandoned = add();
+    run(2);
+
+    abandoned.toCompletableFuture().cancel(false);
+
+    assertThatThrownBy(() -> get(add())).hasMessageContaining("out of order");
+    assertThat(runs).hasValue(1);
+    isFailing = false;
+    assertThat(get(add())).isOne();
   }
 
   @Test
