@@ -47,8 +47,8 @@ public record TopicsConfig(
   public static final Duration SUBSCRIBE_TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * The time after which an anycast skips an unresponsive node, and an idempotent anycast skips an
-   * undecided subscriber.
+   * The time after which an anycast skips an unresponsive node, and an idempotent anycast tries
+   * another subscriber beside an undecided one.
    */
   public static final Duration OFFER_TIMEOUT = Duration.ofSeconds(2);
 

@@ -112,6 +112,23 @@ class AcceptorsTest {
     assertThat(outcome.result).isEqualTo(DONE);
   }
 
+  @Test
+  void idempotentAnycastTakesTheFirstReplyOfSlowAcceptors() {
+    Cluster cluster = Cluster.fixed(4, 6);
+    List<Listener> listeners = twoSilent(cluster);
+    Outcome<Bytes> outcome = cluster.nodes.get(5).anycast(TOPIC, "work", OPTIONS.asIdempotent());
+    cluster.run(6);
+    assertThat(offers(listeners)).isEqualTo(2);
+
+    undecided.get(0).accept(DONE);
+    cluster.run(1);
+    assertThat(outcome.result).isEqualTo(DONE);
+    undecided.get(1).accept(Result.ok(Bytes.utf8("later")));
+    cluster.run(10);
+
+    assertThat(outcome.result).isEqualTo(DONE);
+  }
+
   private static Outcome<Message> ask(Node from, Node to, Message request) {
     Outcome<Message> outcome = new Outcome<>();
     from.router.ask(to.peer, request, AskOptions.DEFAULT, outcome);

@@ -5,6 +5,7 @@ import io.kringle.common.BackOff;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.TreeMessage.Accepted;
@@ -22,8 +23,10 @@ import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -33,14 +36,16 @@ import java.util.function.Consumer;
  * chooses the next node.
  *
  * <p>Invariant: accepted, unknown and pending offers together never exceed the requested number. An
- * unanswered offer counts as possibly accepted for good, unless the message is idempotent.
+ * unanswered offer counts as possibly accepted for good, unless the message is idempotent. It is
+ * then soon <em>overdue</em>: the search goes on, but a late acceptance still counts, as with the
+ * hedged requests of Dean and Barroso (The Tail at Scale, 2013).
  *
  * <p>Invariant: {@code NO_ACCEPTOR} is reported only after probing a root that has been root for a
  * while. A new root does not know all its children yet, and during a change of root no node knows
  * the whole tree. The walk is therefore repeated until then, or until the deadline.
  *
  * <p>{@code done} is called once: every probe and offer ends by the deadline, and the last one
- * completes the anycast.
+ * completes the anycast, unless enough subscribers have accepted before.
  */
 final class Anycast {
   private static final Duration INITIAL_RETRY_DELAY = Duration.ofMillis(50);
@@ -68,9 +73,17 @@ final class Anycast {
   /** Whether the probed nodes lead to every subscriber in the tree. */
   private boolean isWhole;
 
+  /** The numbers of the unanswered offers that are not overdue. */
+  private final Set<Integer> awaited = new HashSet<>();
+
   private int probing;
+
+  /** All unanswered offers. */
   private int offering;
+
   private int number;
+  private boolean isPaused;
+  private boolean isDone;
 
   /** The message to offer, and the number of subscribers that should accept it. */
   record Request(String topic, MessageId id, Bytes payload, int wanted) {}
@@ -119,21 +132,34 @@ final class Anycast {
   }
 
   private int open() {
-    int taken = outcome.accepted() + offering;
+    int taken = outcome.accepted() + awaited.size();
     return request.wanted() - taken - (options.idempotent() ? 0 : outcome.unknown());
   }
 
   private void next() {
+    if (outcome.accepted() == request.wanted()) {
+      finish();
+    }
+    if (isDone || isPaused) {
+      return;
+    }
     boolean proceeds = true;
     while (proceeds && probing == 0 && open() > 0 && !isLate()) {
       proceeds = step();
     }
-    if (probing > 0 || offering > 0) {
+    if (probing > 0 || !awaited.isEmpty()) {
       return;
     }
     if (open() > 0 && !isLate() && !isWhole && !outcome.isDenied()) {
       retryLater();
-    } else {
+    } else if (offering == 0) {
+      finish();
+    }
+  }
+
+  private void finish() {
+    if (!isDone) {
+      isDone = true;
       outcome.ended(isLate(), open() > 0);
       done.accept(outcome);
     }
@@ -141,9 +167,11 @@ final class Anycast {
 
   /** Restarts the walk after a delay: all known subscribers were tried, but more may join soon. */
   private void retryLater() {
+    isPaused = true;
     context.after(
         shorter(backOff.next(), left()),
         () -> {
+          isPaused = false;
           rootDue = true;
           walk.again();
           outcome.again();
@@ -258,7 +286,7 @@ final class Anycast {
 
   private void offer(TreeWalk.Candidate candidate) {
     offering++;
-    Duration timeout = options.idempotent() ? shorter(TopicsConfig.OFFER_TIMEOUT, left()) : left();
+    Duration timeout = left();
     Offer offer =
         new Offer(
             request.topic(),
@@ -267,17 +295,33 @@ final class Anycast {
             candidate.bootId(),
             timeout.toMillis(),
             request.payload());
+    awaited.add(offer.number());
+    Timer patience =
+        options.idempotent()
+            ? context.after(TopicsConfig.OFFER_TIMEOUT, () -> overdue(offer))
+            : Timer.NONE;
     ask(
         candidate.node(),
         Optional.of(offer),
         AskOptions.within(timeout),
-        answer -> offered(candidate.node(), answer));
+        answer -> {
+          patience.cancel();
+          awaited.remove(offer.number());
+          offered(candidate.node(), answer);
+        });
+  }
+
+  private void overdue(Offer offer) {
+    awaited.remove(offer.number());
+    next();
   }
 
   private void offered(Peer node, Result<Message> answer) {
     offering--;
-    answer.ifOkOrElse(response -> decided(node, response), outcome::offerFailed);
-    next();
+    if (!isDone) {
+      answer.ifOkOrElse(response -> decided(node, response), outcome::offerFailed);
+      next();
+    }
   }
 
   private void decided(Peer node, Message response) {
