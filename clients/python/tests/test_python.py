@@ -187,6 +187,22 @@ async def test_a_timed_out_attempt_cancels_its_coroutine(ring: kringle.Client, n
 
 
 @with_ring
+async def test_a_hung_coroutine_does_not_stop_its_group(ring: kringle.Client, name: str) -> None:
+    handled = asyncio.Event()
+
+    async def hang_on_first(message: kringle.Message[int]) -> None:
+        if message.value == 1:
+            await asyncio.Event().wait()
+        handled.set()
+
+    topic = ring.topic(name, int)
+    await topic.consume("group", hang_on_first, ack_timeout=1, max_attempts=1)
+    await topic.publish(1)
+    await topic.publish(2)
+    await handled.wait()
+
+
+@with_ring
 async def test_a_cancelled_read_loses_no_message(ring: kringle.Client, name: str) -> None:
     async with ring.topic(name, int).subscribe() as messages:
         with pytest.raises(asyncio.TimeoutError):

@@ -196,7 +196,8 @@ class Topic(Generic[T]):
             ack_timeout=duration(ack_timeout),
             heartbeats=True,
         )
-        return await Worker(self._transport, path, concurrency, Rules(is_group=True), job)._start()
+        rules = Rules(is_interruptible=True, is_group=True)
+        return await Worker(self._transport, path, concurrency, rules, job)._start()
 
     async def anycast(
         self,
