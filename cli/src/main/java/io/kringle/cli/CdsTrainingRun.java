@@ -1,6 +1,7 @@
 package io.kringle.cli;
 
 import io.kringle.Kringle;
+import io.kringle.cli.support.StandardOutput;
 import io.kringle.testkit.FreeAddresses;
 import java.nio.file.Path;
 import java.util.List;

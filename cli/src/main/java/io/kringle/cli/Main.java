@@ -3,6 +3,7 @@ package io.kringle.cli;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.StandardOutput;
 import io.kringle.cli.support.VersionProvider;
 import io.kringle.common.io.Logs;
 import io.kringle.node.operations.OperationFailure;

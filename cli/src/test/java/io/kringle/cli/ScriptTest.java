@@ -227,12 +227,17 @@ class ScriptTest {
   }
 
   @Test
-  void nodeStopsIfItCannotPrintReadyLine() throws IOException, InterruptedException {
-    Run run = bash("$K node --listen 127.0.0.1:0 --http 127.0.0.1:0 >/dev/full");
+  void nodeKeepsRunningIfItCannotPrintReadyLine() throws IOException, InterruptedException {
+    Run run =
+        bash(
+            """
+            exec 3< <(exec $K node --listen 127.0.0.1:0 --http 127.0.0.1:0 2>&1 >/dev/full)
+            node=$!
+            grep -m 1 'is ready, but cannot write to standard output: No space' <&3 &&
+              kill $node && wait $node
+            """);
 
-    assertThat(run.exit()).isEqualTo(Exit.FAILED);
-    assertThat(run.err())
-        .contains("kringle: cannot write to standard output: No space left on device\n");
+    assertThat(run.exit()).as(run.err()).isEqualTo(Exit.DONE);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.kringle.cli.node;
 import io.kringle.Kringle;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.StandardOutput;
 import io.kringle.common.io.Logs;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.files.LeftMarker;
@@ -10,7 +11,6 @@ import io.kringle.node.process.NodeBuilder;
 import io.kringle.node.spi.ApiFailures;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Runs a node as the main activity of this process, and shuts it down on SIGTERM or SIGINT. */
 final class NodeProcess {
@@ -25,10 +25,8 @@ final class NodeProcess {
   static int run(NodeConfig config) {
     try {
       Kringle node = NodeBuilder.start(config, Optional.empty()).toCompletableFuture().join();
-      AtomicBoolean isOutputLost = new AtomicBoolean();
-      Runtime.getRuntime()
-          .addShutdownHook(new Thread(() -> shutDown(node, isOutputLost), "kringle-leave"));
-      printReady(node, isOutputLost);
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(node), "kringle-leave"));
+      printReady(node);
       node.ended().toCompletableFuture().join();
       if (new LeftMarker(config).meansStandby()) {
         // An exit would only make the supervisor restart the process. This start never completes.
@@ -48,13 +46,13 @@ final class NodeProcess {
    * Halts with code 0 after a graceful shutdown, and with 1 if it has put data at risk; otherwise
    * the JVM would report the signal.
    */
-  private static void shutDown(Kringle node, AtomicBoolean isOutputLost) {
+  private static void shutDown(Kringle node) {
     Optional<Throwable> late =
         node.stop()
             .handle((done, failure) -> Optional.ofNullable(failure))
             .toCompletableFuture()
             .join();
-    if (!isOutputLost.get() && !node.ended().toCompletableFuture().isCompletedExceptionally()) {
+    if (!node.ended().toCompletableFuture().isCompletedExceptionally()) {
       Optional<String> message =
           late.map(failure -> "kringle: " + ApiFailures.cause(failure).getMessage());
       Logs.printLast(() -> message.ifPresent(System.err::println));
@@ -62,16 +60,15 @@ final class NodeProcess {
     }
   }
 
-  /** If the line cannot be printed, the node shuts down and the process fails. */
-  private static void printReady(Kringle node, AtomicBoolean isOutputLost) {
-    boolean isPrinted = false;
+  /** A node that already serves does not stop because the disk of its log is full. */
+  private static void printReady(Kringle node) {
     try {
       String http = node.httpEndpoint().orElse("-");
       System.out.println("ready id=" + node.id() + " listen=" + node.endpoint() + " http=" + http);
       System.out.flush();
-      isPrinted = true;
-    } finally {
-      isOutputLost.set(!isPrinted);
+    } catch (StandardOutput.Lost lost) {
+      Logs.get(NodeProcess.class)
+          .warn("The node is ready, but cannot write to standard output: {}", lost.getMessage());
     }
   }
 }

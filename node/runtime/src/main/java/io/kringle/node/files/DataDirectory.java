@@ -89,6 +89,7 @@ public final class DataDirectory implements AutoCloseable {
     FileChannel lock = lock(path);
     try {
       delete(path.resolve(SCRATCH));
+      refuseBrokenLink(path);
       requireAccess(path, Files::isReadable, Files::isWritable);
       closeToOthers(path);
       syncCopiedFiles(path);
@@ -278,6 +279,15 @@ public final class DataDirectory implements AutoCloseable {
           "holds records, but identity.json, which names the node that they belong to, is"
               + " missing: "
               + IdentityFile.REMEDY);
+    }
+  }
+
+  private static void refuseBrokenLink(Path path) {
+    Path records = path.resolve(RECORDS);
+    if (Files.isSymbolicLink(records) && Files.notExists(records)) {
+      throw refusal(
+          path,
+          "has a link 'records' whose target is missing: mount that disk, or correct the link");
     }
   }
 

@@ -22,8 +22,8 @@ final class ProcessLimitsCheck {
    */
   private static final int MIN_THREADS = 256;
 
-  /** A write-ahead log grows to the size of a memtable or more, which is 16 MiB or more. */
-  private static final long MIN_FILE_BYTES = 16 << 20;
+  /** A write-ahead log grows to the size of several memtables. */
+  private static final long MIN_FILE_BYTES = 1 << 30;
 
   private static final Logger LOG = Logs.get(ProcessLimitsCheck.class);
   private static final long UNLIMITED = Long.MAX_VALUE;
@@ -52,7 +52,7 @@ final class ProcessLimitsCheck {
     long fileBytes = number(limits, "Max file size");
     if (config.data().isPresent() && fileBytes < MIN_FILE_BYTES) {
       throw ApiFailures.cannotStart(
-          ("this process may write files of only %d KiB, which is too little for the storage:"
+          ("this process may write files of only %d KiB, and the storage needs 1 GiB:"
                   + " remove the limit with 'ulimit -f unlimited', or LimitFSIZE in systemd")
               .formatted(fileBytes >> 10));
     }

@@ -89,6 +89,15 @@ class DataDirectoryTest {
   }
 
   @Test
+  void refusesRecordsWhoseDiskIsNotMounted() throws IOException {
+    open("data", Optional.empty()).close();
+    Files.createSymbolicLink(temporary.resolve("data/records"), temporary.resolve("disk"));
+
+    assertThatThrownBy(() -> open("data", Optional.empty()))
+        .hasMessageContainingAll("link 'records'", "mount that disk");
+  }
+
+  @Test
   void freshDirectoryUsesConfiguredId() {
     try (DataDirectory directory = open("data", Optional.of(Id.MAX))) {
       assertThat(directory.identity().id()).isEqualTo(Id.MAX);

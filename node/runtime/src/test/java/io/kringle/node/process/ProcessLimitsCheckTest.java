@@ -51,11 +51,11 @@ class ProcessLimitsCheckTest {
 
   @Test
   void aLowLimitOfTheFileSizeRefusesOnlyANodeWithADataDirectory() throws IOException {
-    write("proc/self/limits", "Max file size   1024000   unlimited   bytes");
+    write("proc/self/limits", "Max file size   33554432   unlimited   bytes");
     NodeConfig withData = NodeConfig.load(Optional.empty(), Map.of("data", root.toString()));
 
     assertThatThrownBy(() -> ProcessLimitsCheck.run(withData, root))
-        .hasMessageContainingAll("only 1000 KiB", "ulimit -f");
+        .hasMessageContainingAll("only 32768 KiB", "ulimit -f");
     assertThatCode(this::check).doesNotThrowAnyException();
   }
 }

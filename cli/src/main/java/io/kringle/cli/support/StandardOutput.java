@@ -1,6 +1,5 @@
-package io.kringle.cli;
+package io.kringle.cli.support;
 
-import io.kringle.cli.support.Exit;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -14,7 +13,7 @@ import java.nio.charset.StandardCharsets;
  * write throws {@link Lost}, and later writes are discarded. A command therefore ends when its
  * output is closed, and never treats a lost line as printed.
  */
-final class StandardOutput extends OutputStream {
+public final class StandardOutput extends OutputStream {
   private final OutputStream out;
   private volatile boolean isLost;
 
@@ -22,12 +21,13 @@ final class StandardOutput extends OutputStream {
     this.out = out;
   }
 
-  static void install() {
+  /** Replaces {@link System#out}. */
+  public static void install() {
     System.setOut(print(new FileOutputStream(FileDescriptor.out)));
   }
 
   /** Wraps a stream in a line-buffered {@link PrintStream}. */
-  static PrintStream print(OutputStream out) {
+  public static PrintStream print(OutputStream out) {
     return new PrintStream(
         new BufferedOutputStream(new StandardOutput(out), 1 << 13), true, StandardCharsets.UTF_8);
   }
@@ -51,7 +51,7 @@ final class StandardOutput extends OutputStream {
   }
 
   /** Thrown when output cannot be written. */
-  static final class Lost extends RuntimeException {
+  public static final class Lost extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     Lost(IOException cause) {
@@ -62,11 +62,11 @@ final class StandardOutput extends OutputStream {
      * Returns whether the reader closed the pipe, as {@code head} does, which needs no error
      * message. The JVM reports this only through the message text.
      */
-    boolean isClosedPipe() {
+    public boolean isClosedPipe() {
       return String.valueOf(getMessage()).contains("Broken pipe");
     }
 
-    int exit() {
+    public int exit() {
       return isClosedPipe() ? Exit.CLOSED_PIPE : Exit.FAILED;
     }
   }
