@@ -13,10 +13,11 @@ import java.util.List;
  * @param arc the range of ids
  * @param duration how long the arc has been unavailable
  * @param members the voters
- * @param isIncomplete whether the reporting replica lacks records, and so cannot lead
+ * @param isStranded whether the reporting replica cannot lead, because it lacks records, or because
+ *     old copies of disks have resumed the arc without it
  */
 public record UnavailableArc(
-    long number, Arc arc, Duration duration, List<Member> members, boolean isIncomplete) {
+    long number, Arc arc, Duration duration, List<Member> members, boolean isStranded) {
   /**
    * The normal upper bound of a failover: 2.4 s to detect the failure, up to 0.4 s until a member
    * campaigns, and the votes. Only longer outages need an operator's attention.
@@ -39,7 +40,7 @@ public record UnavailableArc(
   /**
    * Whether a barred member keeps the arc from having a majority. No election is safe then: only
    * that member and the missing ones may have had the latest writes. An arc is blocked too if no
-   * member supplies the records that this replica lacks.
+   * other member leads a stranded replica.
    */
   public boolean isBlocked() {
     long voting = members.stream().filter(each -> each.isReachable() && !each.isBarred()).count();
@@ -47,7 +48,7 @@ public record UnavailableArc(
     boolean isBarred =
         (voting <= members.size() / 2 || isOverdue())
             && members.stream().anyMatch(Member::isBarred);
-    return isBarred || (isIncomplete && isOverdue());
+    return isBarred || (isStranded && isOverdue());
   }
 
   /**

@@ -31,7 +31,15 @@ record RingRecovery(Routing routing, LostRanges.Walk walk) {
         TIMEOUT,
         (ring, nodes) ->
             Async.all(unavailable(ring), 1, arc -> onBest(arc, consent, holders(arc, nodes)))
-                .start(done));
+                .start(result -> done.accept(result.fold(Result::ok, RingRecovery::stopped))));
+  }
+
+  private static Result<List<Recovery>> stopped(Failure failure) {
+    return Result.failed(
+        failure.kind(),
+        failure.message()
+            + ". If you accepted the loss of data, other arcs may have been recovered already:"
+            + " repeat the command for the rest");
   }
 
   private static List<Long> unavailable(MemberList ring) {

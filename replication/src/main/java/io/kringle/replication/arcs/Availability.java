@@ -44,6 +44,9 @@ public final class Availability {
 
   private boolean reported;
 
+  /** Whether another lineage has continued the arc during this outage. */
+  private boolean isRivalled;
+
   Availability(RaftGroup group) {
     this.group = group;
     this.replica = group.replica;
@@ -62,6 +65,7 @@ public final class Availability {
       node.world.report(replica.event("arc-available").with("after", seconds()));
     }
     unavailable = !served;
+    isRivalled &= unavailable;
     if (isOverdue() && !reported && !replica.isBroken()) {
       reported = true;
       List<Peer> there =
@@ -73,6 +77,11 @@ public final class Availability {
               .with("members", replica.configuration().voters())
               .with("reached", there));
     }
+  }
+
+  /** Notes that old copies have resumed the arc. Their nodes answer, but will never vote here. */
+  public void rivalled() {
+    isRivalled = true;
   }
 
   private Duration duration() {
@@ -111,7 +120,11 @@ public final class Availability {
             .toList();
     return Optional.of(
         new UnavailableArc(
-            replica.arc, replica.range(), duration(), members, !replica.hasAllRecords()));
+            replica.arc,
+            replica.range(),
+            duration(),
+            members,
+            !replica.hasAllRecords() || isRivalled));
   }
 
   boolean isServed() {

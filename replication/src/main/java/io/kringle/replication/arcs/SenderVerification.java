@@ -230,7 +230,10 @@ public final class SenderVerification {
       group.setAside(OptionalLong.of(fence.get().generation()));
     } else if (fence.isPresent()
         && fence.get().isOutdatedBy(group.replica.configurations.applied())) {
-      group.leadership().ifPresent(lead -> lead.resumeAbove(fence.get().generation()));
+      group
+          .leadership()
+          .ifPresentOrElse(
+              lead -> lead.resumeAbove(fence.get().generation()), group.availability::rivalled);
     } else if (fence.isPresent() && report.reply().leaderless()) {
       // Only a leader shows that the new lineage still has the data.
       group.superseded();
@@ -268,14 +271,17 @@ public final class SenderVerification {
   }
 
   /**
-   * Whether a replica may have writes that no operator has given up. A recovery prefers a complete
-   * replica to an incomplete one that is further on, so the operator could not choose the latter.
+   * Whether a replica may have writes that no operator has given up. The operator cannot choose an
+   * incomplete replica that is further on than a complete one, and can choose only one of two
+   * histories.
    */
   private static boolean mayHaveLostWrites(Replica replica, RecoveryFence fence) {
     boolean wasPassedOver =
         !replica.hasAllRecords()
             && replica.arc == fence.arc()
             && replica.age().index() > fence.lastIndex();
-    return wasPassedOver || (replica.hasOwnHistory() && fence.mayLack(replica.lastApplied()));
+    return wasPassedOver
+        || replica.isContradicted()
+        || (replica.hasOwnHistory() && fence.mayLack(replica.lastApplied()));
   }
 }

@@ -71,6 +71,7 @@ public final class Replica implements Journal.Writer {
   private long appliedBefore;
 
   private boolean hasDiverged;
+  private boolean isContradicted;
 
   private boolean alive = true;
   private boolean broken;
@@ -346,6 +347,7 @@ public final class Replica implements Journal.Writer {
         && index <= everCommitted()
         && (index < log.base() ? entryTerm > log.baseTerm() : log.termAt(index) != entryTerm)) {
       diverged();
+      isContradicted = true;
       node.world.report(event("replica-diverged").with("index", index));
     }
     return hasDiverged;
@@ -411,6 +413,11 @@ public final class Replica implements Journal.Writer {
     return hasDiverged || commit == 0
         ? Optional.empty()
         : Optional.of(new CommittedTerms(arc, commit, log.termsUpTo(commit)));
+  }
+
+  /** Whether another replica's log has other entries in the place of committed ones. */
+  public boolean isContradicted() {
+    return isContradicted;
   }
 
   /** Keeps this replica from taking entries and from leading, until it is replaced. */

@@ -19,6 +19,7 @@ import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.messages.stored.TermStart;
 import io.kringle.replication.raft.Replica;
@@ -563,6 +564,52 @@ class OutdatedDiskTest {
     storage.commit(batch, result -> {});
     world.run(Duration.ofSeconds(1));
     return disk.reporting(Integrity.DAMAGED);
+  }
+
+  @Test
+  void replicaWhoseArcOldCopiesHaveResumedAsksForARecoveryUntilItIsLed() {
+    grow(3);
+    Cluster.Node added = cluster.node(0);
+    cluster.partition(List.of(added));
+    cluster.run(Duration.ofSeconds(20));
+    assertThat(added.replication.unavailableArcs()).noneMatch(UnavailableArc::isBlocked);
+
+    added.groups().forEach(group -> group.availability.rivalled());
+
+    assertThat(added.replication.unavailableArcs())
+        .isNotEmpty()
+        .allMatch(UnavailableArc::isBlocked);
+    cluster.heal();
+    settle();
+    cluster.run(Duration.ofSeconds(5));
+    cluster.partition(List.of(added));
+    cluster.run(Duration.ofSeconds(20));
+    assertThat(added.replication.unavailableArcs())
+        .isNotEmpty()
+        .noneMatch(UnavailableArc::isBlocked);
+  }
+
+  @Test
+  void recoveryFromOneHistorySetsTheOtherAside() {
+    grow(3);
+    Cluster.Node other = cluster.node(1);
+    write("second");
+    cluster.run(Duration.ofSeconds(1));
+    cluster.node(2).kill();
+    cluster.partition(List.of(other));
+    for (RaftGroup group : other.groups()) {
+      Replica replica = group.replica;
+      List<TermStart> rival = List.of(new TermStart(1, replica.term() + 1));
+      replica.divergesFrom(List.of(new CommittedTerms(replica.arc, replica.commit(), rival)));
+    }
+    cluster.run(Duration.ofSeconds(10));
+
+    Cluster.Node chosen = cluster.node(0);
+    chosen.groups().forEach(each -> chosen.recover(each.replica.arc, RecoveryConsent.LOSE_WRITES));
+    cluster.heal();
+    cluster.run(LONG);
+
+    assertHasSetAsideLostWrites(other);
   }
 
   @Test
