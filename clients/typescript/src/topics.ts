@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { type Codec, type Content, contentOf, decode, encode, json } from "./codec.js";
 import { DeclineError, MissedMessagesError, NonRetryableError } from "./errors.js";
 import type { Event, EventStream } from "./events.js";
@@ -154,7 +155,8 @@ export class Topic<T> {
 
   /** Returns every message from `start` on. */
   async subscribe({ start, durable, signal }: SubscribeOptions = {}): Promise<Subscription<T>> {
-    const path = this.#path + query({ from: start, durable, heartbeats: durable !== undefined });
+    const subscriber = durable === undefined ? undefined : randomUUID();
+    const path = this.#path + query({ from: start, durable, subscriber, heartbeats: durable !== undefined });
     return new Subscription(this.#transport, path, this.#codec).open(signal);
   }
 

@@ -6,6 +6,7 @@ import base64
 import datetime
 import functools
 import json
+import os
 from collections.abc import Mapping
 from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
@@ -57,7 +58,8 @@ class Subscription(Feed[Message[T]]):
 
     def __init__(self, transport: Transport, path: str, codec: Codec[T], start: Start, durable: str | None) -> None:
         super().__init__(transport)
-        self._path = path + query(from_=start, durable=durable, heartbeats=durable is not None)
+        subscriber = None if durable is None else os.urandom(8).hex()
+        self._path = path + query(from_=start, durable=durable, subscriber=subscriber, heartbeats=durable is not None)
         self._codec = codec
         self._position = ""
         self._session: Session | None = None

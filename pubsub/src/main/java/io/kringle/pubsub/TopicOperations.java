@@ -216,6 +216,11 @@ public interface TopicOperations {
       done.run();
     }
 
+    /** As {@link RemoteSubscriber#client}. */
+    default OptionalInt client() {
+      return OptionalInt.empty();
+    }
+
     /** Returns the epoch in which the start position of the options was read, if that is known. */
     default OptionalInt epoch() {
       return OptionalInt.empty();

@@ -12,7 +12,7 @@ import io.kringle.http.stream.EventQueue;
 import io.kringle.http.stream.QueuedEvent;
 import io.kringle.http.work.Assignee;
 import io.kringle.http.work.ItemReport;
-import io.kringle.pubsub.EpochListener;
+import io.kringle.pubsub.RemoteSubscriber;
 import io.kringle.spi.ClientFailureException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
  * unacknowledged one can time out. If the client has acknowledged nothing in that time, it is stuck
  * or gone, and its stream ends.
  */
-final class EventSubscriber implements TopicHandler, EpochListener, Assignee {
+final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee {
   private static final int MAX_REASON_BYTES = 64 << 10;
 
   private static final EndedJson STALLED =
@@ -68,6 +68,11 @@ final class EventSubscriber implements TopicHandler, EpochListener, Assignee {
   /** Completes when the client takes no more messages. Those that it still has are given back. */
   CompletionStage<Void> left() {
     return left;
+  }
+
+  @Override
+  public OptionalInt client() {
+    return options.subscriber().stream().mapToInt(String::hashCode).findFirst();
   }
 
   @Override

@@ -25,6 +25,7 @@ import java.util.Optional;
  * @param subscribe applies without a group
  * @param join applies with a group
  * @param isAcknowledged whether the client acknowledges messages
+ * @param subscriber the id that a client repeats with each attempt to subscribe
  * @param lastId the position from which the client resumes
  */
 record SubscriptionQuery(
@@ -33,11 +34,13 @@ record SubscriptionQuery(
     GroupOptions join,
     boolean acceptsAnycasts,
     boolean isAcknowledged,
+    Optional<String> subscriber,
     Optional<EventId> lastId) {
   static final List<Parameter> PARAMETERS =
       List.of(
           text("from"),
           text("durable"),
+          text("subscriber"),
           text("group"),
           duration("ack-timeout"),
           integer("concurrency"),
@@ -60,6 +63,9 @@ record SubscriptionQuery(
       throw badRequest(
           "specify the parameter 'group' or 'durable', but not both: a consumer group already"
               + " stores its own position in the topic");
+    }
+    if (query.text("subscriber").isPresent() && durable.isEmpty()) {
+      throw badRequest("the parameter 'subscriber' requires a durable subscription");
     }
     if (isAcknowledged && group.isEmpty() && durable.isEmpty()) {
       throw badRequest(
@@ -91,6 +97,7 @@ record SubscriptionQuery(
               join(request, start),
               acceptsAnycasts,
               isAcknowledged,
+              query.text("subscriber"),
               lastId);
         });
   }

@@ -18,6 +18,7 @@ import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.pubsub.protocol.durable.CommitValidator;
+import io.kringle.pubsub.protocol.durable.DurableSubscription;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.group.GroupDispatcher;
 import io.kringle.pubsub.protocol.group.SharedGroups;
@@ -204,7 +205,10 @@ final class ConsumerLeader implements ServiceState {
     Result<CommitResult> result =
         batch.isEmpty() ? Result.ok(response) : context.items().change(batch, response);
     if (takesOver && result.isOk()) {
-      former.ifPresent(holder -> dismiss(commit.topic(), holder));
+      former
+          .filter(
+              holder -> !DurableSubscription.isSameClient(holder.subscriber(), commit.subscriber()))
+          .ifPresent(holder -> dismiss(commit.topic(), holder));
     }
     return result;
   }

@@ -14,7 +14,7 @@ import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.pubsub.EpochListener;
+import io.kringle.pubsub.RemoteSubscriber;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.protocol.admin.TopicIndex;
@@ -115,8 +115,13 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
       }
 
       @Override
+      public OptionalInt client() {
+        return handler instanceof RemoteSubscriber remote ? remote.client() : OptionalInt.empty();
+      }
+
+      @Override
       public OptionalInt epoch() {
-        return !tracker.hasBegun() && handler instanceof EpochListener listener
+        return !tracker.hasBegun() && handler instanceof RemoteSubscriber listener
             ? listener.startEpoch()
             : tracker.epoch();
       }
@@ -124,7 +129,7 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
       @Override
       public void entered(LedgerEpochs epochs) {
         tracker.enter(epochs);
-        if (handler instanceof EpochListener listener) {
+        if (handler instanceof RemoteSubscriber listener) {
           if (tracker.hasBegun()) {
             // The queued messages belong to the previous epoch.
             inOrder(retry -> listener.entered(epochs.current()));

@@ -279,6 +279,27 @@ final class TopicsHttpTest extends GatewayFixture {
   }
 
   @Test
+  void subscriberReconnectsIfItsOwnLateRequestTakesOver() throws IOException, InterruptedException {
+    String path = "/v1/topics/late?durable=d&acknowledge=false&subscriber=";
+    try (BufferedReader live = lines(path + "mine")) {
+      assertThat(next(live)).contains("subscribed");
+      try (BufferedReader abandoned = lines(path + "mine")) {
+        assertThat(next(abandoned)).contains("subscribed");
+      }
+
+      send(at("/v1/topics/late").POST(BodyPublishers.ofString("one")));
+
+      assertThat(next(live)).contains("data: one");
+      assertThat(next(live)).startsWith("event: ended|").contains("\"reconnect\":true");
+    }
+    try (BufferedReader live = lines(path + "mine");
+        BufferedReader rival = lines(path + "other")) {
+      assertThat(next(rival)).contains("subscribed");
+      assertThat(live.lines()).anyMatch(line -> line.contains("\"reconnect\":false"));
+    }
+  }
+
+  @Test
   void durableStreamResumesWherePreviousStreamEnded() throws IOException, InterruptedException {
     String path = "/v1/topics/lasting?durable=a%20b";
     try (BufferedReader lines = lines(path)) {

@@ -8,6 +8,8 @@ import io.kringle.common.Timer;
 import io.kringle.pubsub.TopicOperations.Subscriber;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
+import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.durable.DurableSubscription;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
@@ -148,7 +150,13 @@ public final class Subscribers {
 
     private DurableSubscription durable(String name) {
       return new DurableSubscription(
-          context, durables, source.topic(), name, this::settled, this::epoch, this::cutOff);
+          context,
+          durables,
+          new IndexEntry(Kind.DURABLE, source.topic(), name),
+          subscriber.client(),
+          this::settled,
+          this::epoch,
+          this::cutOff);
     }
 
     public Subscriber subscriber() {

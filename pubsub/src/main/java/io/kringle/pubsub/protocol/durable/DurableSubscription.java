@@ -8,13 +8,13 @@ import io.kringle.pubsub.messages.ConsumerMessage.Commit;
 import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
-import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.protocol.support.ConfirmationDeadline;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -35,6 +35,8 @@ import java.util.function.LongSupplier;
  *   <li>The last subscriber to acquire the subscription holds it, and the former holder is
  *       notified. If that notice is lost, the former holder finds out at its next commit, or within
  *       {@value #POLL_INTERVAL} seconds if idle. Until then, both receive messages.
+ *   <li>A request that a client has abandoned may still take over from its later one. The former
+ *       holder then gets no notice, and its next commit tells it to reconnect.
  * </ol>
  *
  * <p>Invariants: the committed offset never exceeds the acknowledged messages. One write is in
@@ -77,6 +79,7 @@ public final class DurableSubscription {
   /**
    * Creates a subscription that is not acquired yet.
    *
+   * @param client is the same for all attempts of one remote client to subscribe
    * @param offset supplies the sequence number up to which all messages are acknowledged
    * @param epoch supplies the topic's epoch, to which that number refers
    * @param lost called once if the subscription is taken over, deleted, denied or cannot be
@@ -85,19 +88,30 @@ public final class DurableSubscription {
   public DurableSubscription(
       TopicsContext context,
       DurableSubscriptions durables,
-      String topic,
-      String name,
+      IndexEntry consumer,
+      OptionalInt client,
       LongSupplier offset,
       IntSupplier epoch,
       Consumer<Failure> lost) {
     this.context = context;
     this.durables = durables;
-    this.consumer = new IndexEntry(Kind.DURABLE, topic, name);
-    this.subscriber = 1 + context.world().random().nextLong(Long.MAX_VALUE);
+    this.consumer = consumer;
+    long random = 1 + context.world().random().nextLong(Long.MAX_VALUE);
+    this.subscriber = client.isPresent() ? ofClient(client.getAsInt(), random) : random;
     this.offset = offset;
     this.epoch = epoch;
     this.lost = lost;
     this.deadline = new ConfirmationDeadline(context.world());
+  }
+
+  /** The upper half of a subscriber's number names its client. */
+  private static long ofClient(int client, long random) {
+    return (long) (client & Integer.MAX_VALUE) << Integer.SIZE | random >>> Integer.SIZE | 1;
+  }
+
+  /** Whether two subscribers' numbers are those of attempts of one client. */
+  public static boolean isSameClient(long one, long other) {
+    return one >>> Integer.SIZE == other >>> Integer.SIZE;
   }
 
   /**
@@ -219,7 +233,11 @@ public final class DurableSubscription {
     String reason =
         "the durable subscription '%s' to '%s' was taken over by another subscriber, or deleted";
     lost.accept(
-        Failure.of(Failure.Kind.REFUSED, reason.formatted(consumer.name(), consumer.topic())));
+        holder != subscriber && isSameClient(holder, subscriber)
+            ? Failure.of(
+                Failure.Kind.UNAVAILABLE, "another stream of this subscriber has taken over")
+            : Failure.of(
+                Failure.Kind.REFUSED, reason.formatted(consumer.name(), consumer.topic())));
   }
 
   private void stop() {
