@@ -67,7 +67,8 @@ export class Blobs {
       for await (const chunk of chunksOf(response, signal)) {
         offset += chunk.length;
         failures = 0;
-        yield chunk;
+        // The source may fill its buffer again before the socket has sent it.
+        yield Buffer.from(chunk);
       }
       if (offset === length) return;
       if (++failures === MAX_FAILURES) {
@@ -113,7 +114,8 @@ class Upload {
     try {
       for await (const chunk of typeof source === "function" ? source() : source) {
         if (!(chunk instanceof Uint8Array)) throw new InvalidError("the source of a blob must yield Uint8Arrays");
-        yield chunk;
+        // The source may fill its buffer again before the socket has sent it.
+        yield Buffer.from(chunk);
       }
     } catch (error) {
       this.failure = [error];

@@ -58,6 +58,19 @@ withRing("blobs stream in both directions", async (ring) => {
   assert.deepEqual(await buffer(ring.blobs.read(id)), Buffer.concat(chunks));
 });
 
+withRing("the source of a blob may reuse its buffer", async (ring) => {
+  const content = randomBytes(4 << 20);
+  async function* source() {
+    const reused = Buffer.alloc(4096);
+    for (let start = 0; start < content.length; start += reused.length) {
+      content.copy(reused, 0, start);
+      yield reused;
+    }
+  }
+  const { id } = await ring.blobs.put(source);
+  assert.ok((await buffer(ring.blobs.read(id))).equals(content));
+});
+
 withRing("a source that fails stores no blob", async (ring, name) => {
   const failure = new Error("the disk has failed");
   async function* source() {

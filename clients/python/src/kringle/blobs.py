@@ -115,7 +115,8 @@ class _Upload:
                 async for chunk in self._source:
                     if not isinstance(chunk, (bytes, bytearray, memoryview)):
                         raise InvalidError(f"the source of a blob must yield bytes, not {type(chunk).__name__}")
-                    yield chunk
+                    # The source may fill its buffer again before the socket has sent it.
+                    yield bytes(chunk)
             elif isinstance(self._source, os.PathLike):
                 with await asyncio.to_thread(open, self._source, "rb") as file:
                     while chunk := await asyncio.to_thread(file.read, _CHUNK):
