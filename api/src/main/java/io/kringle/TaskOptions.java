@@ -24,7 +24,8 @@ import java.util.Optional;
  *     its start or its latest {@linkplain TaskContext#heartbeat heartbeat}; at most {@link
  *     #MAX_DURATION}
  * @param expireAfter the time after which the task expires if no attempt has started, counted from
- *     when the task is due, that is, after its delay; empty for no expiry
+ *     when the task is due, that is, after its delay; empty for no expiry. An attempt that a
+ *     stopping worker gives back, or that a restore interrupts, does not count
  * @param lane the name of a lane, 1 to 256 characters. The tasks of a lane run one at a time in
  *     enqueue order: each starts when the previous task has an outcome. A unique key is then scoped
  *     to the lane

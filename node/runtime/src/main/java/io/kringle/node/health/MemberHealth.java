@@ -262,7 +262,8 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     return ("this node has set aside its data of %s to %s, because that range has continued"
             + " without it, and may lack some of its writes:"
             + " on this node, save it with 'kringle backup FILE --set-aside %3$016x', and"
-            + " delete it with 'kringle arc discard %3$016x'%4$s")
+            + " delete it with 'kringle arc discard %3$016x'."
+            + " Back up the ring before you merge that file, which overwrites newer values%4$s")
         .formatted(
             kept.range().from().brief(),
             kept.range().to().brief(),
