@@ -163,6 +163,33 @@ async def test_a_source_that_fails_stores_no_blob(ring: kringle.Client, name: st
 
 
 @with_ring
+async def test_a_lease_is_not_shared_between_tasks(ring: kringle.Client, name: str) -> None:
+    lease = ring.lease(name, wait=1)
+
+    first, second = await asyncio.gather(lease.__aenter__(), lease.__aenter__(), return_exceptions=True)
+
+    assert first is lease
+    assert isinstance(second, kringle.InvalidError)
+
+
+def test_a_blocking_lease_guards_only_one_body() -> None:
+    with kringle.blocking.connect() as ring:
+        with ring.lease(uuid.uuid4().hex) as lease, pytest.raises(kringle.InvalidError, match="once"):
+            lease.__enter__()
+        released = ring.lease(uuid.uuid4().hex)
+        released.release()
+        with pytest.raises(kringle.LeaseLostError):
+            released.__enter__()
+
+
+@with_ring
+async def test_a_cache_entry_of_another_type_is_a_miss(ring: kringle.Client, name: str) -> None:
+    await ring.cache(name, str).put("key", "text")
+
+    assert await ring.cache(name, int).get("key") is None
+
+
+@with_ring
 async def test_a_lost_lease_cancels_its_body(ring: kringle.Client, name: str) -> None:
     with pytest.raises(kringle.LeaseLostError, match="closed"):
         async with ring.lease(name):

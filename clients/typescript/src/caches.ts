@@ -1,4 +1,5 @@
 import { type Codec, decode, encode } from "./codec.js";
+import { CodecError } from "./errors.js";
 import type { Options } from "./options.js";
 import { duration, keyed, read, segment, write } from "./request.js";
 import type { Transport } from "./transport.js";
@@ -24,10 +25,15 @@ export class Cache<T> {
     this.#codec = codec;
   }
 
-  /** Returns the value, or undefined on a miss. */
+  /** Returns the value, or undefined on a miss. An entry that cannot be decoded is a miss too. */
   async get(key: string, options?: Options): Promise<T | undefined> {
     const response = await this.#transport.find(read(keyed(this.#path, key), options));
-    return response && decode(this.#codec, response.body);
+    try {
+      return response && decode(this.#codec, response.body);
+    } catch (error) {
+      if (error instanceof CodecError) return undefined;
+      throw error;
+    }
   }
 
   /**

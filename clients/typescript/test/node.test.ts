@@ -13,7 +13,7 @@ import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { test } from "node:test";
 import { promisify } from "node:util";
-import { type Client, connect, NotFoundError } from "../src/index.js";
+import { type Client, connect, NotFoundError, text } from "../src/index.js";
 
 function withRing(title: string, body: (ring: Client, name: string) => Promise<void>): void {
   test(title, { timeout: 60_000 }, async () => {
@@ -69,6 +69,11 @@ withRing("the source of a blob may reuse its buffer", async (ring) => {
   }
   const { id } = await ring.blobs.put(source);
   assert.ok((await buffer(ring.blobs.read(id))).equals(content));
+});
+
+withRing("a cache entry that cannot be decoded is a miss", async (ring, name) => {
+  await ring.cache(name, text).put("key", "not JSON");
+  assert.equal(await ring.cache(name).get("key"), undefined);
 });
 
 withRing("a source that fails stores no blob", async (ring, name) => {

@@ -15,6 +15,7 @@ import asyncio
 import functools
 import io
 import os
+import threading
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from typing import Any, BinaryIO, Generic, ParamSpec, TypeVar, overload
 
@@ -26,7 +27,7 @@ from ._feed import Feed
 from ._settings import Source, StrPath
 from ._version import __version__
 from .client import on_stop_signal
-from .errors import InvalidError
+from .errors import InvalidError, LeaseLostError
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -205,6 +206,7 @@ class Lease:
         self.fence = inner.fence
         self.wait_lost = blocking(inner.wait_lost)
         self.release = blocking(inner.release)
+        self._entered = threading.Lock()
 
     @property
     def is_held(self) -> bool:
@@ -212,6 +214,10 @@ class Lease:
         return self._inner.is_held
 
     def __enter__(self) -> Lease:
+        if not self._entered.acquire(blocking=False):
+            raise InvalidError("a Lease is entered once: call lease() again")
+        if not self.is_held:
+            raise LeaseLostError(f"the lease {self.name!r} was lost or released before 'with'", "not-held")
         return self
 
     def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:

@@ -7,7 +7,7 @@ from typing import Generic, TypeVar
 from ._codec import Codec
 from ._request import Request, duration, keyed, read, segment
 from ._transport import Transport
-from .errors import NotFoundError
+from .errors import CodecError, NotFoundError
 
 T = TypeVar("T")
 
@@ -29,10 +29,10 @@ class Cache(Generic[T]):
         self._codec = codec
 
     async def get(self, key: str, *, timeout: float | None = None) -> T | None:
-        """Returns the value, or None on a miss."""
+        """Returns the value, or None on a miss. An entry that cannot be decoded is a miss too."""
         try:
             return self._codec.decode((await self._transport.send(read(keyed(self._path, key), timeout))).body)
-        except NotFoundError:
+        except (NotFoundError, CodecError):
             return None
 
     async def put(self, key: str, value: T, *, ttl: float | None = None, timeout: float | None = None) -> None:

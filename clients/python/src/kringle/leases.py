@@ -55,6 +55,7 @@ class Lease:
         self._runtime: Runtime | None = None
         self._valid_until = self._renew_at = -math.inf
         self._loss: LeaseLostError | None = None
+        self._is_acquiring = False
         self._is_released = False
         self._ended = asyncio.Event()
         self._body: asyncio.Task[Any] | None = None
@@ -91,24 +92,29 @@ class Lease:
         await self.release()
 
     async def _acquire(self) -> Lease:
-        if self._runtime:
+        if self._runtime or self._is_acquiring:
             raise InvalidError("a Lease is acquired once: call lease() again")
         if not self._wait >= 0:
             raise InvalidError(f"wait must be a number of seconds that is not negative, was {self._wait!r}")
         runtime = self._transport.runtime()
-        deadline = time.monotonic() + self._wait
-        while True:
-            try:
-                await self._take(min(_MAX_WAIT, max(0, deadline - time.monotonic())))
-                break
-            except (LeaseTakenError, LeaseLostError, UnavailableError, OutcomeUnknownError):
-                if time.monotonic() >= deadline:
-                    raise
-            await asyncio.sleep(backoff(0))
+        self._is_acquiring = True
+        try:
+            await self._take_by(time.monotonic() + self._wait)
+        finally:
+            self._is_acquiring = False
         self._runtime = runtime
         self._keeper = runtime.spawn(self._keep())
         runtime.resources.add(self)
         return self
+
+    async def _take_by(self, deadline: float) -> None:
+        while True:
+            try:
+                return await self._take(min(_MAX_WAIT, max(0, deadline - time.monotonic())))
+            except (LeaseTakenError, LeaseLostError, UnavailableError, OutcomeUnknownError):
+                if time.monotonic() >= deadline:
+                    raise
+            await asyncio.sleep(backoff(0))
 
     async def _take(self, wait: float) -> None:
         path = self._path + query(ttl=duration(self._ttl), wait=duration(wait) if wait else None, holder=self._holder)
