@@ -67,8 +67,7 @@ export class Blobs {
       for await (const chunk of chunksOf(response, signal)) {
         offset += chunk.length;
         failures = 0;
-        // The source may fill its buffer again before the socket has sent it.
-        yield Buffer.from(chunk);
+        yield chunk;
       }
       if (offset === length) return;
       if (++failures === MAX_FAILURES) {
