@@ -221,7 +221,7 @@ final class LostRangeTest {
             .filter(line -> line.contains("set aside"))
             .findFirst()
             .orElseThrow();
-    String number = warning.replaceAll(".*discard (\\w+)' \\[data-set-aside]", "$1");
+    String number = warning.replaceAll(".*discard (\\w+)'.* \\[data-set-aside]", "$1");
     BackupService service = ring.node(keeper).feature(BackupService.class);
     SimulatedEndpoint endpoint = new SimulatedEndpoint(ring);
     endpoint.reader = (ignored, cursor) -> service.readSetAside(number, cursor);
