@@ -1,12 +1,13 @@
 package io.kringle.entities.protocol;
 
+import io.kringle.EntityType;
 import io.kringle.HostedName;
 import io.kringle.UnfinishedException;
-import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.HandlerProgress;
 import io.kringle.common.Result;
 import io.kringle.entities.messages.EntityId;
+import io.kringle.entities.protocol.WatchedHandler.Overdue;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Handlers;
 import java.time.Duration;
@@ -41,7 +42,7 @@ record WatchedRun<T>(
     return host.hosts().progress(HostedName.Kind.ENTITY, entity.type());
   }
 
-  private void start(List<Bytes> overdue) {
+  private void start(List<Overdue> overdue) {
     CallWatch watch = type.watch();
     TimeLimit limit =
         new TimeLimit(
@@ -49,7 +50,10 @@ record WatchedRun<T>(
             watch,
             command -> {
               if (isWanted.getAsBoolean()) {
-                start(Stream.concat(overdue.stream(), Stream.of(command)).toList());
+                long began = watch.nanos() - EntityType.MAX_HANDLER_TIME.toNanos();
+                start(
+                    Stream.concat(overdue.stream(), Stream.of(new Overdue(command, began)))
+                        .toList());
               }
             });
     Consumer<Result<T>> finish =

@@ -13,6 +13,8 @@ import io.kringle.entities.messages.EntityId;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A command that has begun keeps its effect, so that a slow one need not run again. */
 final class RunningCommandsTest extends AccountRing {
@@ -21,6 +23,7 @@ final class RunningCommandsTest extends AccountRing {
 
   private final AtomicInteger runs = new AtomicInteger();
   private volatile boolean isFailing;
+  private volatile Duration handlerTime = Duration.ofSeconds(3);
 
   private Registration host(int node) {
     KringleClock clock = ring.node(node).clock();
@@ -33,7 +36,7 @@ final class RunningCommandsTest extends AccountRing {
                 0,
                 (count, amount, effect) -> {
                   runs.incrementAndGet();
-                  clock.sleep(Duration.ofSeconds(3));
+                  clock.sleep(handlerTime);
                   if (isFailing) {
                     throw new IllegalStateException("out of order");
                   }
@@ -72,6 +75,20 @@ final class RunningCommandsTest extends AccountRing {
     assertThat(runs).hasValue(1);
     isFailing = false;
     assertThat(get(add())).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void retryLearnsThatACancelledCommandExceededTheTimeLimit(boolean isHostedByOwner) {
+    host(isHostedByOwner ? owner(new EntityId("counter", "hits")) : addClient());
+    handlerTime = Duration.ofDays(1);
+    KringleFuture<Integer> abandoned = add();
+    run(20);
+
+    abandoned.toCompletableFuture().cancel(false);
+
+    assertThatThrownBy(() -> get(add())).hasMessageContaining("interrupted after 30");
+    assertThat(runs).hasValue(1);
   }
 
   @Test
