@@ -101,7 +101,11 @@ class AnycastTest {
     Outcome<Bytes> outcome = cluster.nodes.get(0).anycast(TOPIC, "work", options);
     cluster.run(5);
     assertThat(failure(outcome))
-        .isEqualTo(Failure.of(Failure.Kind.NO_ACCEPTOR, "no acceptor: 6 refused"));
+        .isEqualTo(
+            Failure.of(
+                Failure.Kind.NO_ACCEPTOR,
+                "no acceptor: 6 refused; a subscriber refuses if it is busy, or if its handler"
+                    + " declines or fails"));
     assertThat(listeners).allMatch(listener -> listener.offers.size() == 1);
   }
 

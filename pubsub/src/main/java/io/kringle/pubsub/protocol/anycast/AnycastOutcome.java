@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the responses to a message for one or a few subscribers, and derives its result. */
 public final class AnycastOutcome {
+  private static final String WHY_REFUSED =
+      "; a subscriber refuses if it is busy, or if its handler declines or fails";
+
   private final String topic;
   private final int wanted;
   private final List<Bytes> replies = new ArrayList<>();
@@ -129,7 +132,8 @@ public final class AnycastOutcome {
               + " nodes that relay the topic did not respond");
     }
     return Failure.of(
-        Failure.Kind.NO_ACCEPTOR, "no acceptor: " + (refused == 0 ? "0 subscribers" : asked("")));
+        Failure.Kind.NO_ACCEPTOR,
+        "no acceptor: " + (refused == 0 ? "0 subscribers" : asked("") + WHY_REFUSED));
   }
 
   private String asked(String before) {
