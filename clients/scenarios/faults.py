@@ -93,10 +93,14 @@ def _follow_restore(t):
     topic.publish(1)
     version = records.put("kept", 1)
     equal([each.next().value for each in subscriptions], [1, 1, 1])
+    predecessor = topic.subscribe(durable="f")
     yield
+    # The backup names a subscriber that has been replaced.
+    predecessor.close()
+    subscriptions.append(topic.subscribe(durable="f"))
     topic.publish(2)
     records.put("lost", 2)
-    equal([each.next().value for each in subscriptions], [2, 2, 2])
+    equal([each.next().value for each in subscriptions], [2, 2, 2, 2])
     watch, lease = records.watch_prefix(), t.ring.lease(t.name, ttl=seconds(60))
     equal(_watched(watch, {}), {"kept": 1, "lost": 2})
     yield

@@ -146,6 +146,17 @@ def durable_subscriptions_redeliver_only_the_unacknowledged_message(t):
     equal(topic.subscribe(durable="d").next().value, 2)
 
 
+def a_replaced_subscriber_does_not_take_its_subscription_back(t):
+    relay, ring = t.relayed()
+    replaced = ring.topic(t.name).subscribe(durable="d")
+    relay.cut()
+    successor = t.ring.topic(t.name).subscribe(durable="d")
+    t.ring.topic(t.name).publish("one")
+    with raises("ClosedError"):
+        replaced.next()
+    equal(successor.next().value, "one")
+
+
 def dropped_messages_raise_an_error(t):
     t.servers.call("PUT", f"/v1/topics/{t.name}/retention?items=1")
     topic = t.ring.topic(t.name)

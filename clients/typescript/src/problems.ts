@@ -9,6 +9,7 @@ const BY_KIND = new Map<string, ErrorClass>([
   ["not-held", errors.LeaseLostError],
   ["overloaded", errors.OverloadedError],
   ["permission-denied", errors.AccessError],
+  ["taken-over", errors.ClosedError],
 ]);
 
 const BY_STATUS = new Map<number, ErrorClass>([

@@ -124,6 +124,7 @@ _BY_KIND: dict[str, type[KringleError]] = {
     "not-held": LeaseLostError,
     "overloaded": OverloadedError,
     "permission-denied": AccessError,
+    "taken-over": ClosedError,
 }
 _BY_STATUS: dict[int, type[KringleError]] = {
     401: AccessError,

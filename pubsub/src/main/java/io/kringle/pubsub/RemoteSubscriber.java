@@ -1,5 +1,6 @@
 package io.kringle.pubsub;
 
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -8,8 +9,15 @@ import java.util.OptionalInt;
  */
 public interface RemoteSubscriber {
 
-  /** Returns a number that all attempts of one client to subscribe share, if it has sent an id. */
-  OptionalInt client();
+  /**
+   * A client of a durable subscription that has sent an id.
+   *
+   * @param number is the same for all its attempts to subscribe
+   * @param isReconnecting whether it has held the subscription before
+   */
+  record Client(int number, boolean isReconnecting) {}
+
+  Optional<Client> client();
 
   /** Returns the epoch in which the subscription's start position was read, if that is known. */
   OptionalInt startEpoch();

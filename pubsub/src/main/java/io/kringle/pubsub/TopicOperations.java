@@ -217,8 +217,8 @@ public interface TopicOperations {
     }
 
     /** As {@link RemoteSubscriber#client}. */
-    default OptionalInt client() {
-      return OptionalInt.empty();
+    default Optional<RemoteSubscriber.Client> client() {
+      return Optional.empty();
     }
 
     /** Returns the epoch in which the start position of the options was read, if that is known. */

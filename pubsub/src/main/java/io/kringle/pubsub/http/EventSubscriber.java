@@ -71,8 +71,8 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
   }
 
   @Override
-  public OptionalInt client() {
-    return options.subscriber().stream().mapToInt(String::hashCode).findFirst();
+  public Optional<Client> client() {
+    return options.subscriber();
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.kringle.http.model.Parameter;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.work.StreamRegistry;
+import io.kringle.pubsub.RemoteSubscriber.Client;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import java.util.Optional;
  * @param subscribe applies without a group
  * @param join applies with a group
  * @param isAcknowledged whether the client acknowledges messages
- * @param subscriber the id that a client repeats with each attempt to subscribe
+ * @param subscriber the client, if it repeats an id with each attempt to subscribe
  * @param lastId the position from which the client resumes
  */
 record SubscriptionQuery(
@@ -34,7 +35,7 @@ record SubscriptionQuery(
     GroupOptions join,
     boolean acceptsAnycasts,
     boolean isAcknowledged,
-    Optional<String> subscriber,
+    Optional<Client> subscriber,
     Optional<EventId> lastId) {
   static final List<Parameter> PARAMETERS =
       List.of(
@@ -84,6 +85,7 @@ record SubscriptionQuery(
     // offset counts and Last-Event-ID does not.
     Optional<EventId> lastId =
         request.header("Last-Event-ID").filter(id -> !isAcknowledged).map(EventId::parse);
+    boolean isReconnecting = request.header("Last-Event-ID").isPresent();
     Start start =
         lastId.<Start>map(id -> new Start.Resume(id.sequence())).orElseGet(() -> from(query));
     boolean acceptsAnycasts =
@@ -97,7 +99,7 @@ record SubscriptionQuery(
               join(request, start),
               acceptsAnycasts,
               isAcknowledged,
-              query.text("subscriber"),
+              query.text("subscriber").map(id -> new Client(id.hashCode(), isReconnecting)),
               lastId);
         });
   }

@@ -129,6 +129,7 @@ public final class TopicRoutes implements RouteProvider {
             .or(WORK)
             .parameters(SubscriptionQuery.PARAMETERS)
             .headers(text("Last-Event-ID"))
+            .statuses(200, 409)
             .events(TopicStreams.GAUGE, EVENTS)
             .to(TopicStreams::open),
         post("publishAll", TopicPaths.BATCH, PUBLISH, "[publishes](#publishing) many messages")

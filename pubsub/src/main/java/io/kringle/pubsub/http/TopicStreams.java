@@ -2,6 +2,7 @@ package io.kringle.pubsub.http;
 
 import static io.kringle.http.route.Responses.json;
 
+import io.kringle.KringleException;
 import io.kringle.KringleTopics;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
@@ -14,7 +15,10 @@ import io.kringle.http.stream.EventStream;
 import io.kringle.http.stream.QueuedEvent;
 import io.kringle.http.work.OpenStream;
 import io.kringle.http.work.StreamRegistry;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.pubsub.RemoteSubscriber.Client;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -59,6 +63,7 @@ final class TopicStreams {
                     made ->
                         new Opened(Optional.of(subscriber.idOf(made.first() - 1)), made::cancel));
     return opened
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(problem(failure, options)))
         .whenComplete(
             (stream, failure) -> {
               if (failure != null) {
@@ -89,6 +94,14 @@ final class TopicStreams {
                     subscriber.disconnect();
                   });
             });
+  }
+
+  private static Throwable problem(Throwable failure, SubscriptionQuery options) {
+    return options.subscriber().filter(Client::isReconnecting).isPresent()
+            && ApiFailures.cause(failure) instanceof KringleException refusal
+            && refusal.kind() == KringleException.Kind.REFUSED
+        ? ProblemException.named(409, "taken-over", String.valueOf(refusal.getMessage()))
+        : failure;
   }
 
   private static void authorize(Grant caller, String topic, SubscriptionQuery options) {

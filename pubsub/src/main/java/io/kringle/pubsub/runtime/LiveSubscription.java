@@ -115,8 +115,8 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
       }
 
       @Override
-      public OptionalInt client() {
-        return handler instanceof RemoteSubscriber remote ? remote.client() : OptionalInt.empty();
+      public Optional<RemoteSubscriber.Client> client() {
+        return handler instanceof RemoteSubscriber remote ? remote.client() : Optional.empty();
       }
 
       @Override

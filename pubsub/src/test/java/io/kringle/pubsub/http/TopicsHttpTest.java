@@ -300,6 +300,30 @@ final class TopicsHttpTest extends GatewayFixture {
   }
 
   @Test
+  void replacedSubscriberCannotReconnect() throws IOException, InterruptedException {
+    String path = "/v1/topics/replaced?durable=d&subscriber=";
+    try (BufferedReader first = lines(path + "old")) {
+      assertThat(next(first)).contains("subscribed");
+    }
+    assertThat(reconnect(path + "old")).isEqualTo(200);
+    try (BufferedReader successor = lines(path + "new")) {
+      assertThat(next(successor)).contains("subscribed");
+
+      assertThat(reconnect(path + "old")).isEqualTo(409);
+
+      send(at("/v1/topics/replaced").POST(BodyPublishers.ofString("one")));
+      assertThat(next(successor)).contains("data: one");
+    }
+  }
+
+  private int reconnect(String path) throws IOException, InterruptedException {
+    HttpResponse<InputStream> response =
+        CLIENT.send(at(path).header("Last-Event-ID", "0").build(), BodyHandlers.ofInputStream());
+    response.body().close();
+    return response.statusCode();
+  }
+
+  @Test
   void durableStreamResumesWherePreviousStreamEnded() throws IOException, InterruptedException {
     String path = "/v1/topics/lasting?durable=a%20b";
     try (BufferedReader lines = lines(path)) {

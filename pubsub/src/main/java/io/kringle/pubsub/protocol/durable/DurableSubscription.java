@@ -3,6 +3,7 @@ package io.kringle.pubsub.protocol.durable;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
+import io.kringle.pubsub.RemoteSubscriber.Client;
 import io.kringle.pubsub.messages.ConsumerMessage;
 import io.kringle.pubsub.messages.ConsumerMessage.Commit;
 import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
@@ -14,7 +15,6 @@ import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -37,6 +37,7 @@ import java.util.function.LongSupplier;
  *       {@value #POLL_INTERVAL} seconds if idle. Until then, both receive messages.
  *   <li>A request that a client has abandoned may still take over from its later one. The former
  *       holder then gets no notice, and its next commit tells it to reconnect.
+ *   <li>A client that reconnects does not take the subscription back from its successor.
  * </ol>
  *
  * <p>Invariants: the committed offset never exceeds the acknowledged messages. One write is in
@@ -56,6 +57,7 @@ public final class DurableSubscription {
   private final DurableSubscriptions durables;
   private final IndexEntry consumer;
   private final long subscriber;
+  private final boolean isReconnecting;
   private final LongSupplier offset;
   private final IntSupplier epoch;
   private final Consumer<Failure> lost;
@@ -79,7 +81,7 @@ public final class DurableSubscription {
   /**
    * Creates a subscription that is not acquired yet.
    *
-   * @param client is the same for all attempts of one remote client to subscribe
+   * @param client the remote client, if it has an id
    * @param offset supplies the sequence number up to which all messages are acknowledged
    * @param epoch supplies the topic's epoch, to which that number refers
    * @param lost called once if the subscription is taken over, deleted, denied or cannot be
@@ -89,7 +91,7 @@ public final class DurableSubscription {
       TopicsContext context,
       DurableSubscriptions durables,
       IndexEntry consumer,
-      OptionalInt client,
+      Optional<Client> client,
       LongSupplier offset,
       IntSupplier epoch,
       Consumer<Failure> lost) {
@@ -97,7 +99,8 @@ public final class DurableSubscription {
     this.durables = durables;
     this.consumer = consumer;
     long random = 1 + context.world().random().nextLong(Long.MAX_VALUE);
-    this.subscriber = client.isPresent() ? ofClient(client.getAsInt(), random) : random;
+    this.subscriber = client.map(known -> ofClient(known.number(), random)).orElse(random);
+    this.isReconnecting = client.filter(Client::isReconnecting).isPresent();
     this.offset = offset;
     this.epoch = epoch;
     this.lost = lost;
@@ -126,9 +129,25 @@ public final class DurableSubscription {
         new ReadConsumer(consumer),
         state -> {
           holder = state.holder();
-          seek.accept(state.offset(), () -> take(state.offset().isPresent(), acquired, retry));
+          seek.accept(
+              state.offset(),
+              () -> {
+                if (state.offset().filter(this::isOfSuccessor).isPresent()) {
+                  lose();
+                } else {
+                  take(state.offset().isPresent(), acquired, retry);
+                }
+              });
         },
         () -> again(retry));
+  }
+
+  /** The holder of an earlier epoch may be a predecessor that a restore has brought back. */
+  private boolean isOfSuccessor(CommittedOffset stored) {
+    return isReconnecting
+        && holder != ConsumerMessage.NOBODY
+        && !isSameClient(holder, subscriber)
+        && stored.epoch() == epoch.getAsInt();
   }
 
   private void take(boolean exists, Runnable acquired, Runnable onConflict) {
