@@ -1,6 +1,7 @@
 """What only Python has. It needs a ring in $KRINGLE_PROFILE; the common behaviour is in clients/scenarios."""
 
 import asyncio
+import dataclasses
 import io
 import os
 import subprocess
@@ -17,6 +18,7 @@ from opentelemetry.sdk.trace import TracerProvider
 
 import kringle
 import kringle.blocking
+from kringle.blobs import _Upload
 
 FORKING = """
 import contextlib, os, sys, kringle.blocking
@@ -148,6 +150,65 @@ def test_uploads_paths_and_open_files(tmp_path: Path) -> None:
         assert b"".join(ring.blobs.read(stored.id)) == content
         with pytest.raises(FileNotFoundError):
             ring.blobs.put(tmp_path / "missing")
+
+
+def test_does_not_upload_the_rest_of_an_iterator() -> None:
+    chunks = (chunk for chunk in [b"all of it"])
+    with kringle.blocking.connect() as ring:
+        ring.blobs.put(chunks)
+        with pytest.raises(kringle.InvalidError, match="create it again"):
+            ring.blobs.put(chunks)
+
+
+def test_a_failed_upload_rewinds_its_file() -> None:
+    class Failing(io.BytesIO):
+        def read(self, size: int | None = -1) -> bytes:
+            if self.tell() > 1:
+                raise EOFError
+            return super().read(size)
+
+    file = Failing(b"#content")
+    file.seek(1)
+    with kringle.blocking.connect() as ring, pytest.raises(EOFError):
+        ring.blobs.put(file)
+    assert file.tell() == 1
+
+
+def test_does_not_read_a_pipe_again() -> None:
+    async def attempt_twice(upload: _Upload) -> None:
+        assert [chunk async for chunk in upload.chunks()] == [b"all of it"]
+        with pytest.raises(kringle.UnavailableError, match="cannot be read again"):
+            upload.chunks()
+
+    reader, writer = os.pipe()
+    with open(reader, "rb"):
+        with open(writer, "wb") as pipe:
+            pipe.write(b"all of it")
+        asyncio.run(attempt_twice(_Upload(Path(f"/dev/fd/{reader}"))))
+
+
+def test_refuses_a_file_that_changes_during_its_upload(tmp_path: Path) -> None:
+    file = tmp_path / "file"
+    file.write_bytes(bytes(1 << 20))
+
+    async def truncate_midway() -> None:
+        async for _ in _Upload(file).chunks():
+            os.truncate(file, 1)
+
+    with pytest.raises(kringle.InvalidError, match="changed during the upload"):
+        asyncio.run(truncate_midway())
+
+
+@with_ring
+async def test_stores_no_value_that_its_type_cannot_read(ring: kringle.Client, name: str) -> None:
+    @dataclasses.dataclass
+    class Account:
+        cents: int
+
+    accounts = ring.map(name, Account)
+    with pytest.raises(kringle.CodecError, match="is not a int"):
+        await accounts.put("ann", Account(100 / 2))  # type: ignore[arg-type]
+    assert await accounts.get("ann") is None
 
 
 @with_ring

@@ -9,6 +9,9 @@ import type { Transport } from "./transport.js";
 const CHUNK = 256 << 10;
 const MAX_FAILURES = 4;
 
+/** The streams that an upload has read. Only their rest is left. */
+const usedStreams = new WeakSet<AsyncIterable<Uint8Array>>();
+
 /** A stored blob. */
 export interface StoredBlob {
   /** The hash of its content. */
@@ -111,7 +114,10 @@ class Upload {
     }
     this.isUsedUp = typeof source !== "function";
     try {
-      for await (const chunk of typeof source === "function" ? source() : source) {
+      const stream = typeof source === "function" ? source() : source;
+      if (usedStreams.has(stream)) throw new InvalidError("an earlier upload has read from this stream: open it again");
+      usedStreams.add(stream);
+      for await (const chunk of stream) {
         if (!(chunk instanceof Uint8Array)) throw new InvalidError("the source of a blob must yield Uint8Arrays");
         // The source may fill its buffer again before the socket has sent it.
         yield Buffer.from(chunk);

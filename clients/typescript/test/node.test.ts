@@ -76,6 +76,15 @@ withRing("a cache entry that cannot be decoded is a miss", async (ring, name) =>
   assert.equal(await ring.cache(name).get("key"), undefined);
 });
 
+withRing("a stream is uploaded only once", async (ring) => {
+  const stream = Readable.from([randomBytes(10)]);
+  await ring.blobs.put(stream);
+  await assert.rejects(
+    ring.blobs.put(() => stream),
+    /open it again/,
+  );
+});
+
 withRing("a source that fails stores no blob", async (ring, name) => {
   const failure = new Error("the disk has failed");
   async function* source() {

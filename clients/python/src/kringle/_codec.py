@@ -49,6 +49,8 @@ class Codec(Generic[T]):
             if self._type in (bytes, Text):
                 raise TypeError(f"this handle takes {self._type.__name__}")
             text = _ENCODER.encode(value)
+            if self._type is not Any:
+                self._require_readable(text)
             if replacing is not None and self._type is not Any:
                 known = json.loads(_ENCODER.encode(self.decode(replacing)))
                 text = _ENCODER.encode(_with_unknown(json.loads(text), known, json.loads(replacing)))
@@ -59,6 +61,18 @@ class Codec(Generic[T]):
                 "pass JSON data, a dataclass, a Pydantic model or bytes"
             ) from failure
 
+    def _require_readable(self, text: str) -> None:
+        """Python checks no annotation, and every reader of a stored value would fail."""
+        try:
+            _convert(json.loads(text), self._type)
+        except (TypeError, ValueError) as failure:
+            raise CodecError(
+                f"cannot encode {text!r:.40} as {self._name()}: {failure}; correct the value or its annotations"
+            ) from failure
+
+    def _name(self) -> object:
+        return "JSON" if self._type is Any else getattr(self._type, "__name__", self._type)
+
     def decode(self, data: bytes) -> T:
         """Returns the value of some bytes."""
         try:
@@ -68,9 +82,8 @@ class Codec(Generic[T]):
                 return cast(T, Text(data.decode()))
             return cast(T, _convert(json.loads(data.decode()), self._type))
         except (TypeError, ValueError, RecursionError) as failure:
-            name = "JSON" if self._type is Any else getattr(self._type, "__name__", self._type)
             raise CodecError(
-                f"cannot decode {data[:40]!r} as {name}: {failure}; "
+                f"cannot decode {data[:40]!r} as {self._name()}: {failure}; "
                 "correct the type, or use kringle.Text or bytes for data that is not JSON"
             ) from failure
 

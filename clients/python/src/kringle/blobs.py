@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import os
+import stat
+import weakref
 from collections.abc import AsyncGenerator, AsyncIterable, AsyncIterator
 from dataclasses import dataclass
 
@@ -14,6 +16,7 @@ from .errors import InvalidError, NotFoundError, OutcomeUnknownError, Unavailabl
 
 _CHUNK = 256 << 10
 _MAX_FAILURES = 4
+_used_sources: weakref.WeakSet[object] = weakref.WeakSet()
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +42,8 @@ class Blobs:
     async def put(self, source: bytes | os.PathLike[str] | AsyncIterable[bytes], *, name: str | None = None) -> Blob:
         """Stores a blob on several nodes, and moves ``name`` to it.
 
-        Bytes and files are sent again after a failure. An iterable can be read only once, so its failure is raised.
+        Bytes and regular files are sent again after a failure. An iterable or a pipe can be read only once, so its
+        failure is raised. Raises InvalidError if a file changes meanwhile, or if an iterator was uploaded before.
         """
         upload = _Upload(source)
         failures = 0
@@ -93,6 +97,20 @@ class Blobs:
             return
 
 
+def use_once(iterator: object) -> None:
+    """Refuses an iterator that an earlier upload has read, because only its rest is left."""
+    try:
+        if iterator in _used_sources:
+            raise InvalidError("an earlier upload has read from this source: open or create it again")
+        _used_sources.add(iterator)
+    except TypeError:
+        return  # Some iterators can be neither hashed nor weakly referenced.
+
+
+def _version(file: os.stat_result) -> tuple[int, int]:
+    return file.st_size, file.st_mtime_ns
+
+
 class _Upload:
     """The body of an upload. The rest of a partly read iterable must never be stored as if it were the whole."""
 
@@ -112,6 +130,8 @@ class _Upload:
         try:
             if isinstance(self._source, AsyncIterable):
                 self.is_used_up = True
+                if isinstance(self._source, AsyncIterator):
+                    use_once(self._source)
                 async for chunk in self._source:
                     if not isinstance(chunk, (bytes, bytearray, memoryview)):
                         raise InvalidError(f"the source of a blob must yield bytes, not {type(chunk).__name__}")
@@ -119,8 +139,12 @@ class _Upload:
                     yield bytes(chunk)
             elif isinstance(self._source, os.PathLike):
                 with await asyncio.to_thread(open, self._source, "rb") as file:
+                    before = os.fstat(file.fileno())
+                    self.is_used_up = not stat.S_ISREG(before.st_mode)
                     while chunk := await asyncio.to_thread(file.read, _CHUNK):
                         yield chunk
+                    if not self.is_used_up and _version(os.fstat(file.fileno())) != _version(before):
+                        raise InvalidError(f"{self._source} changed during the upload: upload a finished copy")
             else:
                 for start in range(0, len(self._source), _CHUNK):
                     yield self._source[start : start + _CHUNK]

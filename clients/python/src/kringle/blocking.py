@@ -16,7 +16,7 @@ import functools
 import io
 import os
 import threading
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterator
 from typing import Any, BinaryIO, Generic, ParamSpec, TypeVar, overload
 
 import kringle
@@ -26,6 +26,7 @@ from ._bridge import Caller, blocking, iterating
 from ._feed import Feed
 from ._settings import Source, StrPath
 from ._version import __version__
+from .blobs import use_once
 from .client import on_stop_signal
 from .errors import InvalidError, LeaseLostError
 
@@ -235,19 +236,30 @@ class Blobs:
     def put(
         self, source: bytes | os.PathLike[str] | BinaryIO | Iterable[bytes], *, name: str | None = None
     ) -> kringle.Blob:
-        """See `kringle.Blobs.put`. An open file or an iterable is read in the calling thread."""
+        """See `kringle.Blobs.put`. An open file or an iterable is read in the calling thread.
+
+        After a failure, a seekable file is back at the position from which the upload began.
+        """
         if isinstance(source, (bytes, bytearray, os.PathLike)):
             return _bridge.run(lambda: self._inner.put(source, name=name))
         if isinstance(source, str):
             raise InvalidError("cannot upload a str: pass bytes, a Path or an iterable of bytes")
         caller = Caller()
         chunks = iter(functools.partial(source.read, _CHUNK), b"") if isinstance(source, io.IOBase) else iter(source)
+        start = source.tell() if isinstance(source, io.IOBase) and source.seekable() else None
 
         async def pulled() -> AsyncIterator[bytes]:
+            if start is None and isinstance(source, Iterator):
+                use_once(source)
             while (chunk := await caller.call(next, chunks, None)) is not None:
                 yield chunk
 
-        return caller.run(lambda: self._inner.put(pulled(), name=name))
+        try:
+            return caller.run(lambda: self._inner.put(pulled(), name=name))
+        except BaseException:
+            if start is not None and isinstance(source, io.IOBase) and not source.closed:
+                source.seek(start)
+            raise
 
 
 class Client:
