@@ -32,8 +32,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Recover an arc (key range) from this node's replica after a majority of its "
           + "replicas is permanently lost.",
-      "Recovery loses the writes that reached only the arc's other replicas, and those"
-          + " replicas are discarded if their nodes return. Without --accept-data-loss, the"
+      "Recovery loses the writes that reached only the arc's other replicas. If their nodes"
+          + " return, they set that data aside. Without --accept-data-loss, the"
           + " command only prints its plan and exits 2.",
       "The command exits 1 if a majority of the arc's replicas is alive, or if another surviving"
           + " replica has more recent data.",
@@ -238,7 +238,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
         "",
         0,
         "This replica would become the only member. Writes committed after its last entry would be"
-            + " lost, and the other members would discard their replicas if they return."
+            + " lost, and the other members would set them aside if they return."
             + options);
   }
 }

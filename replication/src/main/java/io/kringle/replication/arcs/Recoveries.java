@@ -201,18 +201,15 @@ public final class Recoveries {
   private void continueAlone(
       RaftGroup group, Recovery found, long generation, Consumer<Result<Recovery>> done) {
     Replica replica = group.replica;
-    Configuration alone =
-        replica
-            .configuration()
-            .recovered(
-                RecoveryFence.by(
-                        replica.arc, replica.configuration(), generation, node.world.random())
-                    .after(replica.age().index()),
-                node.self());
+    RecoveryFence fence =
+        RecoveryFence.by(replica.arc, replica.configuration(), generation, node.world.random());
     Batch batch = node.storage.batch();
-    if (!found.complete()) {
+    if (found.complete()) {
+      fence = fence.after(replica.log.last(), replica.log.termsUpTo(replica.log.last()));
+    } else {
       group.subjects.mend(replica.range(), batch);
     }
+    Configuration alone = replica.configuration().recovered(fence, node.self());
     replace(
         group,
         replica.meta().recovered(alone),

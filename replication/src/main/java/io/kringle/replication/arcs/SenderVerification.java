@@ -271,17 +271,13 @@ public final class SenderVerification {
   }
 
   /**
-   * Whether a replica may have writes that no operator has given up. The operator cannot choose an
-   * incomplete replica that is further on than a complete one, and can choose only one of two
-   * histories.
+   * Whether a replica may have acknowledged writes that a lineage lacks. An arc that has resumed by
+   * itself has compared the logs of all its voters. An operator's recovery has not, so even the
+   * uncommitted end of this log counts.
    */
   private static boolean mayHaveLostWrites(Replica replica, RecoveryFence fence) {
-    boolean wasPassedOver =
-        !replica.hasAllRecords()
-            && replica.arc == fence.arc()
-            && replica.age().index() > fence.lastIndex();
-    return wasPassedOver
-        || replica.isContradicted()
-        || (replica.hasOwnHistory() && fence.mayLack(replica.lastApplied()));
+    return fence.origin() != 0
+        ? replica.hasOwnHistory() && !fence.includes(replica.lastApplied())
+        : replica.isInstalling() || !replica.writesOnlyWithin(fence);
   }
 }

@@ -71,7 +71,6 @@ public final class Replica implements Journal.Writer {
   private long appliedBefore;
 
   private boolean hasDiverged;
-  private boolean isContradicted;
 
   private boolean alive = true;
   private boolean broken;
@@ -347,7 +346,6 @@ public final class Replica implements Journal.Writer {
         && index <= everCommitted()
         && (index < log.base() ? entryTerm > log.baseTerm() : log.termAt(index) != entryTerm)) {
       diverged();
-      isContradicted = true;
       node.world.report(event("replica-diverged").with("index", index));
     }
     return hasDiverged;
@@ -399,6 +397,23 @@ public final class Replica implements Journal.Writer {
         : isCoveredBy(offer.index(), offer.terms());
   }
 
+  /** Whether all entries of this log that a fence's log lacks, such as elections, write no rows. */
+  public boolean writesOnlyWithin(RecoveryFence fence) {
+    for (long index = log.last(); index >= log.base(); index--) {
+      if (fence.includes(new AppliedEntries.Position(arc, index, log.termAt(index)))) {
+        return true;
+      } else if (index > log.base() && mayWrite(log.entry(index))) {
+        return false;
+      }
+    }
+    return false;
+  }
+
+  /** A merge brings the rows of another arc. */
+  private static boolean mayWrite(Entry entry) {
+    return entry instanceof Entry.Rows || entry instanceof Entry.CommitMerge;
+  }
+
   private boolean hasSameTermAt(long index, List<TermStart> starts) {
     return TermStart.termAt(index, starts).equals(TermStart.termAt(index, log.termsUpTo(index)));
   }
@@ -413,11 +428,6 @@ public final class Replica implements Journal.Writer {
     return hasDiverged || commit == 0
         ? Optional.empty()
         : Optional.of(new CommittedTerms(arc, commit, log.termsUpTo(commit)));
-  }
-
-  /** Whether another replica's log has other entries in the place of committed ones. */
-  public boolean isContradicted() {
-    return isContradicted;
   }
 
   /** Keeps this replica from taking entries and from leading, until it is replaced. */

@@ -19,7 +19,6 @@ import io.kringle.replication.context.ReplicationContext;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.stored.ArcMeta;
-import io.kringle.replication.messages.stored.CommittedTerms;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.messages.stored.TermStart;
 import io.kringle.replication.raft.Replica;
@@ -61,8 +60,12 @@ class OutdatedDiskTest {
   }
 
   private void write(String value) {
+    write(cluster.node(0), value);
+  }
+
+  private void write(Cluster.Node through, String value) {
     for (int i = 0; i < KEYS; i++) {
-      assertThat(cluster.node(0).put("key " + i, value).isOk()).as(cluster::describe).isTrue();
+      assertThat(through.put("key " + i, value).isOk()).as(cluster::describe).isTrue();
     }
   }
 
@@ -592,21 +595,28 @@ class OutdatedDiskTest {
   @Test
   void recoveryFromOneHistorySetsTheOtherAside() {
     grow(3);
-    Cluster.Node other = cluster.node(1);
-    write("second");
+    cluster.run(LONG);
+    List<Disk> copies = List.of(cluster.node(1).disk.copy(), cluster.node(2).disk.copy());
+    write("chosen");
     cluster.run(Duration.ofSeconds(1));
+    cluster.all().forEach(Cluster.Node::kill);
+    cluster.forgetDecisions();
+    Cluster.Node other = cluster.node(1);
+    other.disk = copies.get(0);
+    cluster.node(2).disk = copies.get(1);
+    other.restart();
+    cluster.node(2).restart();
+    cluster.run(LONG);
+    write(other, "second");
+    other.kill();
     cluster.node(2).kill();
-    cluster.partition(List.of(other));
-    for (RaftGroup group : other.groups()) {
-      Replica replica = group.replica;
-      List<TermStart> rival = List.of(new TermStart(1, replica.term() + 1));
-      replica.divergesFrom(List.of(new CommittedTerms(replica.arc, replica.commit(), rival)));
-    }
+    cluster.forgetDecisions();
+    Cluster.Node chosen = cluster.node(0);
+    chosen.restart();
     cluster.run(Duration.ofSeconds(10));
 
-    Cluster.Node chosen = cluster.node(0);
     chosen.groups().forEach(each -> chosen.recover(each.replica.arc, RecoveryConsent.LOSE_WRITES));
-    cluster.heal();
+    other.restart();
     cluster.run(LONG);
 
     assertHasSetAsideLostWrites(other);

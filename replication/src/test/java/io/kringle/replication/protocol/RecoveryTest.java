@@ -112,6 +112,64 @@ class RecoveryTest {
         .allMatch(leader -> leader.replica.configuration().voters().size() == 3);
   }
 
+  private static List<Backups.SetAside> setAsideOn(Cluster.Node node) {
+    return List.copyOf(node.replication.backups().setAside().values());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void returningNodesSetTheirDataAsideOnlyIfTheRecoveryLacksAWrite(boolean hasMissedWrite) {
+    grow(3);
+    Cluster.Node last = cluster.node(0);
+    cluster.run(Duration.ofSeconds(1));
+    if (hasMissedWrite) {
+      killForGood(last);
+      assertThat(cluster.node(1).put("missed", "value").isOk()).isTrue();
+    }
+    killForGood(cluster.node(1), cluster.node(2));
+    cluster.forgetDecisions();
+    if (hasMissedWrite) {
+      last.restart();
+      cluster.run(Duration.ofSeconds(10));
+    }
+    recoverAll(last);
+
+    cluster.node(1).restart();
+    cluster.node(2).restart();
+    cluster.run(Duration.ofSeconds(20));
+
+    settle();
+    expectFilled(cluster.node(1));
+    assertThat(setAsideOn(cluster.node(1))).hasSize(hasMissedWrite ? 1 : 0);
+    assertThat(setAsideOn(cluster.node(2))).hasSize(hasMissedWrite ? 1 : 0);
+  }
+
+  @Test
+  void theLoserOfTwoRecoveriesSetsItsDataAside() {
+    grow(3);
+    Cluster.Node first = cluster.node(0);
+    Cluster.Node second = cluster.node(1);
+    killForGood(second, cluster.node(2));
+    recoverAll(first);
+    assertThat(first.put("key 1", "first").isOk()).isTrue();
+    killForGood(first);
+    cluster.forgetDecisions();
+    second.restart();
+    cluster.run(Duration.ofSeconds(10));
+    recoverAll(second);
+    assertThat(second.put("key 1", "second").isOk()).isTrue();
+
+    first.restart();
+    cluster.run(SETTLING);
+
+    boolean hasFirstWon =
+        second
+            .get("key 1")
+            .equals(Result.ok(new Versioned(NEXT_VERSION, Optional.of(Bytes.utf8("first")))));
+    assertThat(setAsideOn(hasFirstWon ? second : first))
+        .anyMatch(kept -> kept.range().contains(Id.ofKey("key 1")));
+  }
+
   @Test
   void nodesWithEmptyDisksRejoinAfterRecovery() {
     grow(3);

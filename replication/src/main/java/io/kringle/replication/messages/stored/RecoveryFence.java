@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * A marker that shuts out the former replicas of a key range (arc) after a forced recovery. They
- * may return, even as a majority, and discard the arc as soon as they learn of the fence. Arcs that
- * are split off inherit it.
+ * may return, even as a majority, and give the arc up as soon as they learn of the fence. They set
+ * their data aside unless the fence's log includes it. Arcs that are split off inherit the fence.
  *
  * <p>A generation has three parts: the number of recoveries (11 bits); a random number drawn at the
  * last recovery (20 bits), which decides between two independent recoveries; and the changes since
@@ -24,8 +24,8 @@ import java.util.random.RandomGenerator;
  * @param emptied the generation with which the range was last declared empty; 0: never
  * @param origin the generation from which the arc has resumed by itself; 0 if an operator decided
  * @param lastIndex the end of the log from which it has continued
- * @param terms the last {@value #MAX_TERMS} terms of that log, oldest first, if the arc has resumed
- *     by itself
+ * @param terms the last {@value #MAX_TERMS} terms of that log, oldest first; none if the arc has
+ *     continued from incomplete records
  */
 public record RecoveryFence(
     long arc,
@@ -72,15 +72,16 @@ public record RecoveryFence(
         List.of());
   }
 
-  /** Returns this fence with the last entry that the recovered records may reflect. */
-  public RecoveryFence after(long last) {
-    return new RecoveryFence(arc, from, to, generation, former, emptied, origin, last, terms);
+  /** Returns this fence with the log whose writes the lineage has kept. */
+  public RecoveryFence after(long last, List<TermStart> starts) {
+    List<TermStart> latest = starts.subList(Math.max(0, starts.size() - MAX_TERMS), starts.size());
+    return new RecoveryFence(arc, from, to, generation, former, emptied, origin, last, latest);
   }
 
   /** Returns this fence as that of an {@link Entry.Resume}, which ends a log of this generation. */
   public RecoveryFence resuming(long ofLog, long last, List<TermStart> starts) {
-    List<TermStart> latest = starts.subList(Math.max(0, starts.size() - MAX_TERMS), starts.size());
-    return new RecoveryFence(arc, from, to, generation, former, emptied, ofLog, last, latest);
+    return new RecoveryFence(arc, from, to, generation, former, emptied, ofLog, 0, List.of())
+        .after(last, starts);
   }
 
   /** Creates the fence of a range that is declared empty, whose former members are unknown. */
@@ -153,12 +154,10 @@ public record RecoveryFence(
     return lineage(emptied) > lineage(other);
   }
 
-  /** Whether the arc has resumed by itself, from a log that is not known to include this entry. */
-  public boolean mayLack(AppliedEntries.Position entry) {
-    boolean isIncluded =
-        entry.arc() == arc
-            && entry.index() <= lastIndex
-            && TermStart.termAt(entry.index(), terms).equals(Optional.of(entry.term()));
-    return origin != 0 && !isIncluded;
+  /** Whether the log from which the lineage has continued is known to include this entry. */
+  public boolean includes(AppliedEntries.Position entry) {
+    return entry.arc() == arc
+        && entry.index() <= lastIndex
+        && TermStart.termAt(entry.index(), terms).equals(Optional.of(entry.term()));
   }
 }
