@@ -192,8 +192,10 @@ class OverloadedRingTest {
     goodput((int) timeout.toSeconds() * 2, load);
     Duration settled = ring.now();
     int seconds = timeout.equals(TIMEOUT) ? 4 : TestSize.of(3, 4);
-    // These calls complete in large batches, of which a short period has too few.
-    double goodput = goodput(name.matches("publish|type entity|lease_manage") ? 16 : seconds, load);
+    // The rate of these calls swings, or they complete in large batches, so a short period
+    // misleads.
+    double goodput =
+        goodput(name.matches("publish|type entity|lease_manage|update") ? 16 : seconds, load);
 
     // The guide names these among its limits.
     assertThat(goodput)

@@ -88,13 +88,14 @@ final class CongestionLimit {
     }
     lateShare += ((isLate ? 1 : 0) - lateShare) / WEIGHT;
     double fitting = fitting(concurrency, took - base);
-    if (!isLate) {
+    if (isOk && concurrency <= MIN && limit < MIN + 1 && fitting(MIN, took - base) < MIN + 1) {
+      // Late or not, this delay would keep the limit at its minimum for good.
+      base += (took - base) / MIN;
+      lateShare /= 2;
+    } else if (!isLate) {
       double step = lateShare < RECOVERED ? 1 : lateShare < 3 * CONGESTED ? 1 / limit : 0;
       double raised = Math.min(fitting, limit + step);
       limit = Math.min(WindowSize.MIN, Math.max(limit, raised));
-    } else if (isOk && concurrency <= MIN && limit < MIN + 1) {
-      base += (took - base) / MIN;
-      lateShare /= 2;
     } else if (lateShare > CONGESTED) {
       limit = Math.max(MIN, Math.min(limit, fitting));
     }

@@ -25,6 +25,26 @@ final class CongestionLimitTest {
   }
 
   @Test
+  void aSteadyDelayBelowTheLateThresholdDoesNotPinTheLimit() {
+    CongestionLimit limit = new CongestionLimit(0);
+    endLate(limit, 9);
+    endLate(limit, 10);
+    long delay = Duration.ofMillis(320).toNanos();
+
+    for (int round = 1; round <= 40; round++) {
+      int running = 1;
+      while (limit.isInForce() && !limit.isReached(running)) {
+        running++;
+      }
+      for (int call = 0; call < running; call++) {
+        limit.end(running, delay, true, 10 * SECOND + round * delay);
+      }
+    }
+
+    assertThat(limit.isInForce()).isFalse();
+  }
+
+  @Test
   void aLoweredLimitExpiresAfterAMinuteWithoutCalls() {
     CongestionLimit limit = new CongestionLimit(0);
     endLate(limit, 9);
