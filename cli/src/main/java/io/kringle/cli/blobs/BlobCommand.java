@@ -66,7 +66,7 @@ public final class BlobCommand {
     node.print(blob, blob.id());
     if (blob.copies() < blob.wantedCopies()) {
       System.err.printf(
-          "note: the blob has only %s; it gets the others when nodes return or join%n",
+          "note: the blob has only %s; it gets the others when more nodes can store it%n",
           copies(blob));
     }
   }

@@ -312,11 +312,12 @@ final class CopyReporter {
   /**
    * Returns whether a starting node has yet to learn or to download its copies, or awaits the
    * repairs of others. It waits neither for a silent catalog, as during a restore, nor for a
-   * download that has failed once. A node that is alone has nothing to download.
+   * download that has failed once. A node that is alone, or cannot write blobs, downloads nothing.
    */
   boolean awaitsFirstCopies() {
     noteFirstCopies();
     return hasNeighbours()
+        && store.writeFault().isEmpty()
         && (repairs.isWaiting() || (hasReconciled ? !hasFirstCopies : isProgressing()));
   }
 

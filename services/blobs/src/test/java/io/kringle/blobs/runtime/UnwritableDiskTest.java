@@ -39,11 +39,14 @@ class UnwritableDiskTest {
   /** Starts a ring, and returns the only node that has a data directory. */
   private Kringle start(long reserveBytes) {
     nodes.add(Kringle.builder().startAndWait());
-    String seed = nodes.get(0).endpoint();
-    nodes.add(Kringle.builder().seeds(seed).startAndWait());
+    nodes.add(Kringle.builder().seeds(nodes.get(0).endpoint()).startAndWait());
+    return startWithData(reserveBytes);
+  }
+
+  private Kringle startWithData(long reserveBytes) {
     nodes.add(
         Kringle.builder()
-            .seeds(seed)
+            .seeds(nodes.get(0).endpoint())
             .set("data", data.toString())
             .set("store.reserve", reserveBytes / 1024 + " KiB")
             .startAndWait());
@@ -104,10 +107,14 @@ class UnwritableDiskTest {
   }
 
   @Test
-  void aDiskWithoutRoomForAnyBlobFailsNoPut() {
-    Kringle full = start(data.toFile().getUsableSpace() / 10 * 6);
+  void aDiskWithoutRoomForAnyBlobFailsNoPutAndDelaysNoRestart() {
+    long reserveBytes = data.toFile().getUsableSpace() / 10 * 6;
+    Kringle full = start(reserveBytes);
 
     assertThat(put(nodes.get(0), 1).copies()).isEqualTo(2);
     assertThat(faults(full)).singleElement().asString().endsWith(Finding.DISK_NEARLY_FULL.tag(""));
+
+    nodes.remove(2).stop().await(LIMIT);
+    assertThat(faults(startWithData(reserveBytes))).hasSize(1);
   }
 }
