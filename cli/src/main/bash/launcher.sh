@@ -103,6 +103,15 @@ choose_heap() {
   if ((memory > 0 && memory < 1024)); then heap_mib=$((memory >= 640 ? memory / 2 : memory >= 448 ? memory - 320 : 128)); fi
 }
 
+# Adds a maximum heap of so many MiB, unless the user's options have one. It is at least their initial heap.
+limit_heap() {
+  local mib=$1 initial=0
+  if [[ $user_options =~ -Xmx|-XX:MaxRAM|-XX:MaxHeapSize ]]; then return; fi
+  if [[ $user_options =~ -Xms([0-9]+)[mM] ]]; then initial=$((10#${BASH_REMATCH[1]})); fi
+  if [[ $user_options =~ -Xms([0-9]+)[gG] ]]; then initial=$((10#${BASH_REMATCH[1]} << 10)); fi
+  options+=("-Xmx$((initial > mib ? initial : mib))m")
+}
+
 # Replaces this process with the command line. The caller sets these variables:
 #
 #   class_path         the class path, which ends with a wildcard
@@ -136,7 +145,9 @@ launch() {
     -Dsun.stdout.encoding=UTF-8 -Dsun.stderr.encoding=UTF-8
     -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8
   )
-  if [[ ${KRINGLE_JAVA_OPTS:-} != *-XX:+Use*GC* ]]; then options+=(-XX:+UseSerialGC); fi
+  # Java reads the first two by itself. A default here would override them, or conflict with them.
+  user_options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${KRINGLE_JAVA_OPTS:-}"
+  if [[ ! $user_options =~ -XX:\+Use[[:alnum:]]+GC([[:space:]]|$) ]]; then options+=(-XX:+UseSerialGC); fi
 
   classes=$classes_directory/classes-$release.jsa
   describe_java_arguments
@@ -170,23 +181,21 @@ launch() {
     # small methods. While it is busy, methods are not profiled, which would halve their speed
     # (docs/internals/performance.md#warm-up). Records are in RocksDB, off the heap.
     node)
-      if [[ ${KRINGLE_JAVA_OPTS:-} != *-XX:MaxRAM* ]]; then
-        choose_heap
-        options+=("-Xmx${heap_mib}m")
-      fi
+      choose_heap
+      limit_heap "$heap_mib"
       options+=(-XX:FreqInlineSize=60 -XX:Tier3DelayOn=0 -XX:Tier3DelayOff=0 "${kill_on_oom[@]}")
       # Otherwise the loading of classes causes several full collections, the last ones under load.
       options+=(-XX:MetaspaceSize=96m)
       # By default, a heap starts with a 64th of the machine's memory, and a third of that is in use at once.
-      if [[ ! ${KRINGLE_JAVA_OPTS:-} =~ -Xms|-Xmn|-Xmx([0-9]{1,2}|1[01][0-9])[mM]|HeapSize ]]; then options+=(-Xms120m); fi
+      if [[ ! $user_options =~ -Xms|-Xmn|-Xmx([0-9]{1,2}|1[01][0-9])[mM]|HeapSize ]]; then options+=(-Xms120m); fi
       ;;
     # The demo ends before the optimizing compiler pays off.
-    demo) options+=(-Xmx512m -XX:TieredStopAtLevel=1 "${kill_on_oom[@]}") ;;
+    demo) limit_heap 512 && options+=(-XX:TieredStopAtLevel=1 "${kill_on_oom[@]}") ;;
     sim | load) options+=("${kill_on_oom[@]}") ;;
     # Hashing and encrypting gigabytes needs the intrinsics of the optimizing compiler.
-    blob | backup | restore) options+=(-Xmx256m) ;;
+    blob | backup | restore) limit_heap 256 ;;
     # One-shot commands must start fast.
-    *) options+=(-Xmx256m -XX:TieredStopAtLevel=1) ;;
+    *) limit_heap 256 && options+=(-XX:TieredStopAtLevel=1) ;;
   esac
   # Netty and RocksDB use native code; Netty and Scala use sun.misc.Unsafe. Newer JDKs require an opt-in.
   if ((release >= 22)); then options+=(--enable-native-access=ALL-UNNAMED); fi

@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -38,6 +39,8 @@ public final class Main {
 
   public static void main(String... arguments) {
     CommandLogging.choose(arguments.length > 0 && arguments[0].matches("sim|demo"));
+    // Other programs read the numbers in the output, and in the files that init writes.
+    Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
     StandardOutput.install();
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> die(failure));
     int exit = run(arguments);

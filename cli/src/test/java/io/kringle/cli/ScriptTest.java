@@ -399,9 +399,17 @@ class ScriptTest {
     assertThat(second.err()).isEmpty();
   }
 
-  @Test
-  void userGarbageCollectorOverridesDefault() throws IOException, InterruptedException {
-    assertThat(bash("KRINGLE_JAVA_OPTS=-XX:+UseG1GC $K --version").exit()).isZero();
+  @ParameterizedTest
+  @ValueSource(strings = {"KRINGLE_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
+  void userOptionsOverrideTheCollectorAndTheHeap(String variable)
+      throws IOException, InterruptedException {
+    for (String heap : List.of("-Xms1g", "-Xmx1g")) {
+      String options = "='-XX:+UseG1GC -XX:+PrintCommandLineFlags " + heap + "'";
+      Run run = bash(variable + options + " $K --version");
+
+      assertThat(run.exit()).as(run.err()).isZero();
+      assertThat(run.text()).contains("-XX:MaxHeapSize=" + (1 << 30), "-XX:+UseG1GC");
+    }
   }
 
   /** Here a Java that writes a small archive, and else tells its options. */
