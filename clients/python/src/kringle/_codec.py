@@ -49,17 +49,18 @@ class Codec(Generic[T]):
             if self._type in (bytes, Text):
                 raise TypeError(f"this handle takes {self._type.__name__}")
             text = _ENCODER.encode(value)
-            if self._type is not Any:
-                self._require_readable(text)
             if replacing is not None and self._type is not Any:
                 known = json.loads(_ENCODER.encode(self.decode(replacing)))
                 text = _ENCODER.encode(_with_unknown(json.loads(text), known, json.loads(replacing)))
-            return text.encode(), "application/json"
+            data = text.encode()
         except (TypeError, ValueError, RecursionError) as failure:
             raise CodecError(
                 f"cannot encode a {type(value).__name__}: {failure}; "
                 "pass JSON data, a dataclass, a Pydantic model or bytes"
             ) from failure
+        if self._type is not Any:
+            self._require_readable(text)
+        return data, "application/json"
 
     def _require_readable(self, text: str) -> None:
         """Python checks no annotation, and every reader of a stored value would fail."""
