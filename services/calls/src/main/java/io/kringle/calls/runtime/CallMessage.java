@@ -152,6 +152,12 @@ sealed interface CallMessage extends Message {
    * retries.
    *
    * @param isInDoubt whether a host may have handled the request
+   * @param isMisdirected whether the request named another boot id, which may have passed it on
    */
-  record NoHost(String reason, boolean isInDoubt) implements CallMessage {}
+  record NoHost(String reason, boolean isInDoubt, @Added boolean isMisdirected)
+      implements CallMessage {
+    NoHost(String reason, boolean isInDoubt) {
+      this(reason, isInDoubt, false);
+    }
+  }
 }

@@ -297,6 +297,9 @@ final class ServiceCalls {
     /** Asks the owner again after a pause, so that no member has to hold the request. */
     private void awaitHost(NoHost absence) {
       noteDoubt(absence);
+      if (absence.isMisdirected()) {
+        markUnconfirmed();
+      }
       if (absence.isInDoubt() && LostWork.isSuspect(++hostsLost)) {
         String reason =
             "the call has lost two hosts while they handled it, and is not repeated, because it may"

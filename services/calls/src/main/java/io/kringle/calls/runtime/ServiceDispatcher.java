@@ -185,7 +185,7 @@ final class ServiceDispatcher {
         serve(stack, delivery, request, responder, HostedCalls.options(host.get()), null);
       } else {
         String reason = hosts.explainAbsence(HostedName.Kind.SERVICE, request.service());
-        responder.reply(new CallMessage.NoHost(reason, false));
+        responder.reply(new CallMessage.NoHost(reason, false, !isAddressee(stack, request)));
       }
     }
   }

@@ -256,6 +256,36 @@ final class HostedServiceTest {
     assertThat(handled).hasSize(2);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void handledCallIsNotRejectedAfterARestartedOwnerHadNoHost(int member) {
+    UnaryOperator<KringleService<String, Integer>> large =
+        plain -> plain.needs(ResourceRequest.cpu(2));
+    int host = addClient();
+    int caller = addClient();
+    Registration first = host(host, 8_000, large);
+    CompletableFuture<Integer> call =
+        service(caller).call("key", "first", OPTIONS).toCompletableFuture();
+    ring.await(() -> handled.contains("first"), LIMIT);
+
+    ring.crash(member);
+    first.close();
+    ring.restart(member);
+    ring.run(Duration.ofSeconds(2));
+    host(host, 8_000, large);
+    // One of these calls learns the owner's new boot id, while the first one waits for a host.
+    while (!call.isDone()) {
+      var unused = service(caller).call("key", "other", OPTIONS);
+      ring.run(Duration.ofMillis(10));
+    }
+
+    Optional<Kind> failure =
+        call.thenApply(node -> Optional.<Kind>empty())
+            .exceptionally(thrown -> Optional.of(((KringleException) thrown.getCause()).kind()))
+            .join();
+    assertThat(failure).isIn(Optional.empty(), Optional.of(Kind.OUTCOME_UNKNOWN));
+  }
+
   @Test
   void cancelledCallThatWaitsAtItsHostIsNotHandled() {
     addHost(500, plain -> plain.needs(ResourceRequest.cpu(2)));
