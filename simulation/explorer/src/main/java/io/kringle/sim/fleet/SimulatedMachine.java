@@ -44,6 +44,10 @@ public final class SimulatedMachine implements Machine {
 
   private Optional<Application> process = Optional.empty();
   private boolean isLeaving;
+
+  /** A stop cannot be cancelled, unlike a departure or a move. */
+  private boolean isStopping;
+
   private long awakeNanos;
 
   /** Runs the processes of machines. */
@@ -82,6 +86,7 @@ public final class SimulatedMachine implements Machine {
     process.ifPresent(Application::end);
     process = Optional.of(new Application(this, node, volume));
     isLeaving = false;
+    isStopping = false;
     awakeNanos = -1;
     return process.get();
   }
@@ -201,6 +206,7 @@ public final class SimulatedMachine implements Machine {
   public void stop() {
     disable();
     isLeaving = true;
+    isStopping = true;
     running()
         .ifPresent(
             node -> {
@@ -235,7 +241,7 @@ public final class SimulatedMachine implements Machine {
                   (left, failure) -> {
                     context.log(
                         this + (failure == null ? " has left" : " stays: " + failure.getMessage()));
-                    isLeaving = !isEnabled;
+                    isLeaving = isStopping || !isEnabled;
                     if (failure == null) {
                       eraseFiles();
                     }
@@ -253,7 +259,7 @@ public final class SimulatedMachine implements Machine {
                 context.log(
                     "the move of %s has ended: %s %s"
                         .formatted(this, status.state(), status.detail()));
-                isLeaving = !isEnabled;
+                isLeaving = isStopping || !isEnabled;
               } else if (node.isRunning()) {
                 node.after(
                     MOVE_POLL_INTERVAL,
