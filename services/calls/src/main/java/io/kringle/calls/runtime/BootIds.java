@@ -9,9 +9,8 @@ import io.kringle.ring.Peer;
  * Caches the random id that each peer draws at startup, so that a service request is not accepted
  * again after the peer restarts. This boot id lets only one run of a peer admit a request. Routing
  * may deliver copies of a request to two owners of its key, or to one owner before and after a
- * restart. A request to a service with resource needs therefore names the boot id that may admit
- * it, and a rejection under that id proves that no node handles the request. Any other run replies
- * with its own boot id.
+ * restart. A request therefore names the boot id that may admit it, and a rejection under that id
+ * proves that no node handles the request. Any other run replies with its own boot id.
  */
 final class BootIds {
   /** Matches every node. */

@@ -127,7 +127,7 @@ sealed interface CallMessage extends Message {
   }
 
   /** The options of a hosted service that the owner of a key needs. */
-  record HostedOptions(long keepMillis, boolean isIdempotent, boolean hasNeeds, boolean isAnywhere)
+  record HostedOptions(long keepMillis, boolean isIdempotent, boolean isAnywhere)
       implements CallMessage {
     public HostedOptions {
       Ranges.within(

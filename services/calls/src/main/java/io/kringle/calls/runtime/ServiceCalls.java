@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariants: apart from stopping nodes, a request goes to the owner and at most three others,
  * once each. It goes to the next node only after the previous one has reported that it did nothing,
- * and only if {@link RetryBudget} allows. A call to a service with needs fails as {@code
- * OVERLOADED} only if every addressed boot id has rejected it.
+ * and only if {@link RetryBudget} allows. A call fails as {@code OVERLOADED} only if every
+ * addressed boot id has rejected it.
  */
 final class ServiceCalls {
   private static final int MAX_OTHERS = 3;

@@ -205,7 +205,7 @@ final class ServiceDispatcher {
           "service '"
               + request.service()
               + "' is not deduplicated, so it accepts no idempotency key");
-    } else if (options.hasNeeds() && !isAddressee(stack, request)) {
+    } else if (!isAddressee(stack, request)) {
       responder.reply(new CallMessage.Misdirected(stack.ring().self(), bootId));
     } else if (!inFlight.tryBegin()) {
       responder.reply(stopping(stack, delivery.key()));

@@ -46,7 +46,6 @@ record ServiceOptions(
   }
 
   CallMessage.HostedOptions forOwners() {
-    return new CallMessage.HostedOptions(
-        keep.toMillis(), isIdempotent, !needs.isEmpty(), isAnywhere);
+    return new CallMessage.HostedOptions(keep.toMillis(), isIdempotent, isAnywhere);
   }
 }

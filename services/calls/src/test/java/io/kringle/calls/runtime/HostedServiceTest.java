@@ -15,6 +15,7 @@ import io.kringle.ResourceRequest;
 import io.kringle.ServiceException;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
+import io.kringle.ring.Id;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -284,6 +285,35 @@ final class HostedServiceTest {
             .exceptionally(thrown -> Optional.of(((KringleException) thrown.getCause()).kind()))
             .join();
     assertThat(failure).isIn(Optional.empty(), Optional.of(Kind.OUTCOME_UNKNOWN));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void handledCallIsNotRejectedAfterItsOwnerCrashed(boolean restarts) {
+    ring.close();
+    ring = SimulatedRing.builder().nodes(3).set("handlers.requests", 2).inlineHandlers().start();
+    addHost(8_000, plain -> plain);
+    int caller = addClient();
+    KringleFuture<Integer> call = service(caller).call("key", "first", OPTIONS);
+    ring.await(() -> handled.contains("first"), LIMIT);
+    assertFails(Kind.OVERLOADED, service(caller).call("key", "second", OPTIONS));
+
+    Id key = Id.ofKey("key");
+    int owner =
+        IntStream.range(0, 3)
+            .reduce((one, other) -> key.isCloserTo(idOf(one), idOf(other)) ? one : other)
+            .orElseThrow();
+    ring.crash(owner);
+    if (restarts) {
+      ring.restart(owner);
+    }
+
+    assertFails(Kind.OUTCOME_UNKNOWN, call).withMessageContaining("overloaded");
+    assertThat(handled).containsExactly("first");
+  }
+
+  private Id idOf(int node) {
+    return Id.ofHex(ring.node(node).id());
   }
 
   @Test
