@@ -37,6 +37,28 @@ class Cart:
     items: list[Item]
 
 
+@dataclasses.dataclass
+class Deposit:
+    """A command."""
+
+    amount: int
+
+
+@dataclasses.dataclass
+class Withdraw:
+    """Another command with the same fields."""
+
+    amount: int
+
+
+@dataclasses.dataclass
+class Account:
+    """A dataclass that contains a union, and itself."""
+
+    history: list[Deposit | Withdraw]
+    parent: "Account | None" = None
+
+
 class Model(pydantic.BaseModel):
     """A model whose field has another name in JSON."""
 
@@ -55,6 +77,11 @@ class Model(pydantic.BaseModel):
         (uuid.UUID, uuid.UUID(int=7)),
         (datetime.datetime, datetime.datetime(2026, 1, 2, 3, 4, 5, 6, datetime.timezone.utc)),
         (list[Model], [Model(firstName="Ada")]),
+        (Deposit | Withdraw, Withdraw(5)),
+        (dict[str, int] | Withdraw | None, Withdraw(5)),
+        (dict | Withdraw, Withdraw(5)),
+        (Account, Account([Withdraw(1)], Account([Deposit(2), Withdraw(3)]))),
+        (list[int] | list[str], []),
     ],
 )
 def test_values_read_back_as_their_type(of: Any, value: object) -> None:
@@ -100,6 +127,42 @@ def test_replacing_a_value_keeps_the_fields_that_its_class_lacks() -> None:
 def test_another_class_of_a_union_gets_no_foreign_fields() -> None:
     written = Codec[Item | Model](Item | Model).encode_typed(Model(firstName="Ada"), b'{"name":"tea","gift":true}')
     assert written[0] == b'{"firstName":"Ada"}'
+
+
+def test_a_union_of_dataclasses_has_the_form_of_a_sealed_interface_in_java() -> None:
+    assert Codec[object](Deposit | Withdraw).encode(Withdraw(5)) == b'{"@type":"Withdraw","amount":5}'
+    assert Codec[object](Withdraw | None).encode(Withdraw(5)) == b'{"amount":5}'
+
+
+@pytest.mark.parametrize(
+    ("of", "data"),
+    [
+        (Deposit | Withdraw, b'{"amount":5}'),
+        (Deposit | Item, b'{"@type":"Withdraw","amount":5}'),
+        (list[Deposit] | list[Withdraw], b'[{"amount":5}]'),
+    ],
+)
+def test_the_class_in_a_union_is_never_guessed(of: Any, data: bytes) -> None:
+    with pytest.raises(CodecError, match="@type"):
+        Codec[object](of).decode(data)
+
+
+def test_models_that_a_union_cannot_tell_apart_are_refused() -> None:
+    class Twin(Model):
+        pass
+
+    with pytest.raises(CodecError, match="both"):
+        Codec[object](Model | Twin).encode(Twin(firstName="Ada"))
+
+
+def test_a_class_with_the_same_fields_gets_no_foreign_fields() -> None:
+    stored = b'{"@type":"Deposit","amount":5,"source":"cash"}'
+    assert Codec[object](Deposit | Withdraw).encode_typed(Withdraw(5), stored)[0] == b'{"@type":"Withdraw","amount":5}'
+
+
+def test_bytes_that_the_type_cannot_read_are_refused() -> None:
+    with pytest.raises(CodecError):
+        Codec[object](Item).encode(b"\xff")
 
 
 def test_models_that_would_read_back_differently_are_refused() -> None:

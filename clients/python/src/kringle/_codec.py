@@ -19,6 +19,10 @@ from .errors import CodecError
 
 T = TypeVar("T")
 
+# Names the class of an object in a union, as Java does for the records of a sealed interface.
+_TAG = "@type"
+_UNIONS = (typing.Union, types.UnionType)
+
 
 class Text(str):
     """A string that is stored as plain UTF-8, without the quotes of JSON.
@@ -33,7 +37,7 @@ class Codec(Generic[T]):
     """The format of one type: bytes unchanged, `Text` as UTF-8, and all else as JSON."""
 
     def __init__(self, of: Any = Any) -> None:
-        self._type = type(None) if of is None else of
+        self._type: Any = type(None) if of is None else of
 
     def encode(self, value: T) -> bytes:
         """Returns the bytes of a value."""
@@ -43,32 +47,37 @@ class Codec(Generic[T]):
         """Returns the bytes and the media type; keeps the fields of ``replacing`` that the type does not declare."""
         try:
             if isinstance(value, (bytes, bytearray, memoryview)):
-                return bytes(value), "application/octet-stream"
-            if isinstance(value, Text) or (self._type is Text and isinstance(value, str)):
-                return value.encode(), "text/plain; charset=UTF-8"
-            if self._type in (bytes, Text):
+                data, media_type = bytes(value), "application/octet-stream"
+            elif isinstance(value, Text) or (self._type is Text and isinstance(value, str)):
+                data, media_type = value.encode(), "text/plain; charset=UTF-8"
+            elif self._type in (bytes, Text):
                 raise TypeError(f"this handle takes {self._type.__name__}")
-            text = _ENCODER.encode(value)
-            if replacing is not None and self._type is not Any:
-                known = json.loads(_ENCODER.encode(self.decode(replacing)))
-                text = _ENCODER.encode(_with_unknown(json.loads(text), known, json.loads(replacing)))
-            data = text.encode()
+            else:
+                data, media_type = self._json(value, replacing).encode(), "application/json"
         except (TypeError, ValueError, RecursionError) as failure:
             raise CodecError(
                 f"cannot encode a {type(value).__name__}: {failure}; "
                 "pass JSON data, a dataclass, a Pydantic model or bytes"
             ) from failure
         if self._type is not Any:
-            self._require_readable(text)
-        return data, "application/json"
+            self._require_readable(data)
+        return data, media_type
 
-    def _require_readable(self, text: str) -> None:
+    def _json(self, value: T, replacing: bytes | None) -> str:
+        encoder = _encoder(self._type)
+        text = encoder.encode(value)
+        if replacing is None or self._type is Any:
+            return text
+        known = json.loads(encoder.encode(self.decode(replacing)))
+        return encoder.encode(_with_unknown(json.loads(text), known, json.loads(replacing)))
+
+    def _require_readable(self, data: bytes) -> None:
         """Python checks no annotation, and every reader of a stored value would fail."""
         try:
-            _convert(json.loads(text), self._type)
+            self._read(data)
         except (TypeError, ValueError) as failure:
             raise CodecError(
-                f"cannot encode {text!r:.40} as {self._name()}: {failure}; correct the value or its annotations"
+                f"cannot encode {data[:40]!r} as {self._name()}: {failure}; correct the value or its annotations"
             ) from failure
 
     def _name(self) -> object:
@@ -77,16 +86,17 @@ class Codec(Generic[T]):
     def decode(self, data: bytes) -> T:
         """Returns the value of some bytes."""
         try:
-            if self._type is bytes:
-                return cast(T, data)
-            if self._type is Text:
-                return cast(T, Text(data.decode()))
-            return cast(T, _convert(json.loads(data.decode()), self._type))
+            return cast(T, self._read(data))
         except (TypeError, ValueError, RecursionError) as failure:
             raise CodecError(
                 f"cannot decode {data[:40]!r} as {self._name()}: {failure}; "
                 "correct the type, or use kringle.Text or bytes for data that is not JSON"
             ) from failure
+
+    def _read(self, data: bytes) -> Any:
+        if self._type is bytes:
+            return data
+        return Text(data.decode()) if self._type is Text else _convert(json.loads(data.decode()), self._type)
 
 
 ANY: Codec[Any] = Codec()
@@ -102,12 +112,13 @@ def content_of(fields: dict[str, Any]) -> bytes:
     return base64.b64decode(fields["base64"]) if "base64" in fields else str(fields.get("value", "")).encode()
 
 
-def _plain(value: Any) -> Any:
+def _plain(tagged: set[type], value: Any) -> Any:
     """Returns what stands in JSON for a value that the module json does not know."""
     if hasattr(value, "model_dump"):
         return _checked_dump(value)
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
-        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+        fields = {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+        return {_TAG: type(value).__name__} | fields if type(value) in tagged else fields
     if isinstance(value, enum.Enum):
         return value.value
     if isinstance(value, (datetime.date, datetime.time)):
@@ -129,8 +140,27 @@ def _checked_dump(model: Any) -> Any:
     return dump
 
 
-_ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_plain)
 _hints = functools.lru_cache(maxsize=1024)(typing.get_type_hints)
+
+
+@functools.lru_cache(maxsize=1024)
+def _encoder(of: Any) -> json.JSONEncoder:
+    default = functools.partial(_plain, _alternatives(of, set()))
+    return json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=default)
+
+
+def _alternatives(of: Any, seen: set[object]) -> set[type]:
+    """Returns the classes that share a union with more than None, anywhere within a type."""
+    origin, parts = _class_of(of), [part for part in typing.get_args(of) if part is not type(None)]
+    found = {_class_of(part) for part in parts} if origin in _UNIONS and len(parts) > 1 else set()
+    if dataclasses.is_dataclass(origin) and origin not in seen:
+        seen.add(origin)
+        parts += _hints(_class_of(of)).values()
+    return found.union(*(_alternatives(part, seen) for part in parts))
+
+
+def _class_of(of: Any) -> Any:
+    return typing.get_origin(of) or of
 
 
 def _convert(data: Any, to: Any) -> Any:
@@ -139,8 +169,8 @@ def _convert(data: Any, to: Any) -> Any:
         return data
     if hasattr(to, "model_validate_json"):
         return to.model_validate_json(json.dumps(data))
-    origin, arguments = typing.get_origin(to) or to, typing.get_args(to)
-    if origin in (typing.Union, types.UnionType):
+    origin, arguments = _class_of(to), typing.get_args(to)
+    if origin in _UNIONS:
         return _convert_union(data, arguments)
     if origin is typing.Literal and data in arguments:
         return data
@@ -156,15 +186,33 @@ def _convert(data: Any, to: Any) -> Any:
 
 
 def _convert_union(data: Any, options: tuple[Any, ...]) -> Any:
+    if isinstance(data, dict) and _TAG in data and len(set(options) - {type(None)}) > 1:
+        options = _options_for(data[_TAG], options)
     if type(data) in options:
         return data
-    failures = []
+    values, failures = [], []
     for option in options:
         try:
-            return _convert(data, option)
+            values.append(_convert(data, option))
         except (TypeError, ValueError) as failure:
             failures.append(str(failure))
-    raise TypeError(", and ".join(failures))
+    if not values:
+        raise TypeError(", and ".join(failures))
+    if isinstance(data, (dict, list)) and (others := [value for value in values if value != values[0]]):
+        raise TypeError(
+            f"it fits both {values[0]!r:.40} and {others[0]!r:.40}, "
+            f'and needs "{_TAG}" or a Literal field to tell them apart'
+        )
+    return values[0]
+
+
+def _options_for(tag: object, options: tuple[Any, ...]) -> tuple[Any, ...]:
+    """The object of an unknown class, as from a newer program, must not pass for another dataclass."""
+    named = [option for option in options if getattr(_class_of(option), "__name__", "") == tag]
+    others = [option for option in options if not dataclasses.is_dataclass(_class_of(option))]
+    if not named and set(others) <= {type(None)}:
+        raise TypeError(f'no class is named like its "{_TAG}", {tag!r:.40}')
+    return tuple(named or others)
 
 
 def _convert_object(data: dict[str, Any], to: type, arguments: tuple[Any, ...]) -> Any:
@@ -219,8 +267,8 @@ def _with_unknown(new: Any, known: Any, stored: Any) -> Any:
     if new == known and type(new) is type(known) and not isinstance(new, (dict, list)):
         return stored
     if isinstance(new, dict) and isinstance(known, dict) and isinstance(stored, dict):
-        # An object with other fields is of another class.
-        unknown = {name: value for name, value in stored.items() if name not in known and new.keys() == known.keys()}
+        is_same_class = new.keys() == known.keys() and new.get(_TAG) == known.get(_TAG)
+        unknown = {name: value for name, value in stored.items() if name not in known and is_same_class}
         return unknown | {
             name: _with_unknown(value, known[name], stored[name]) if name in known and name in stored else value
             for name, value in new.items()
