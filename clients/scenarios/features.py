@@ -482,6 +482,8 @@ def bad_addresses_tokens_and_certificates_name_the_way_out(t):
         t.connect(str(t.folder / "missing"))
     with raises("ConfigurationError", "https://host:7070"):
         t.connect("redis://127.0.0.1:6379")
+    with raises("ConfigurationError", "no route", "address"):
+        t.connect(url + "/v1", token=t.token, ca=t.ca).store().get("k")
     with raises("AccessError", "KRINGLE_TOKEN"):
         t.connect(url, ca=t.ca).store().get("k")
     with raises("AccessError", "write"):

@@ -305,6 +305,25 @@ async def test_more_calls_than_may_be_in_flight_wait_their_turn(ring: kringle.Cl
     assert sorted(sums) == list(range(1, 401))
 
 
+@with_ring
+async def test_calls_that_wait_for_handlers_leave_room_for_the_handlers_calls(ring: kringle.Client, name: str) -> None:
+    async def count(_: kringle.Call[int]) -> int:
+        return await ring.store.increment(name, timeout=20)
+
+    service = ring.service(name, int, int)
+    await service.host(count, concurrency=4)
+    sums = await asyncio.gather(*(service.call("k", 1, timeout=50) for _ in range(300)))
+    assert sorted(sums) == list(range(1, 301))
+
+
+def test_the_blocking_client_refuses_a_coroutine_function() -> None:
+    async def body(_: object) -> None:
+        pass
+
+    with kringle.blocking.connect() as ring, pytest.raises(kringle.InvalidError, match="plain def"):
+        _ = ring.transaction(body)
+
+
 def test_handlers_continue_the_trace_of_their_caller() -> None:
     with kringle.blocking.connect() as ring:
         service = ring.service(uuid.uuid4().hex, int, int)

@@ -135,6 +135,6 @@ export class Entities<S, C, R> {
   async #send(key: string, command: C, tell: boolean, options: SendOptions): Promise<Buffer> {
     const path = keyed("/v1/entities/" + this.#name, key, { tell });
     const request = once(message(path, encode(this.#codecs.command, command), options), options.idempotencyKey);
-    return (await this.#transport.send({ ...request, hold: HOST_WAIT, passesDeadline: true })).body;
+    return (await this.#transport.send({ ...request, hold: HOST_WAIT, awaitsHandler: true })).body;
   }
 }

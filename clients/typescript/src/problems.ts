@@ -6,6 +6,7 @@ type ErrorClass = typeof errors.KringleError;
 const BY_KIND = new Map<string, ErrorClass>([
   ["fenced", errors.FencedError],
   ["invalid-tokens", errors.AccessError],
+  ["no-route", errors.ConfigurationError],
   ["not-held", errors.LeaseLostError],
   ["overloaded", errors.OverloadedError],
   ["permission-denied", errors.AccessError],
@@ -41,6 +42,8 @@ export function errorOfProblem(status: number, problem: Problem): errors.Kringle
   let detail = problem.detail ?? String(status);
   if (status === 401) {
     detail += "; use the client folder from 'kringle init', or set KRINGLE_TOKEN to a token of this ring";
+  } else if (kind === "no-route") {
+    detail += "; check the address, which has no path unless a proxy needs one";
   }
   const fallback = status < 500 ? errors.InvalidError : errors.OutcomeUnknownError;
   return new (BY_KIND.get(kind) ?? BY_STATUS.get(status) ?? fallback)(detail, kind, status);

@@ -18,8 +18,8 @@ export interface Request extends Options {
   hold?: number;
   /** The time beyond `hold` after which the first attempt counts as lost. */
   patience?: number;
-  /** Whether each attempt tells the node the time that is left. */
-  passesDeadline?: boolean;
+  /** Whether an application answers it. Each attempt then tells the node the time that is left. */
+  awaitsHandler?: boolean;
   /** Whether it keeps something alive or waits long, and so needs no place among the calls in flight. */
   isControl?: boolean;
   /** Whether the process may exit between its attempts. */

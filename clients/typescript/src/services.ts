@@ -69,7 +69,7 @@ export class Service<T, R> {
       ...message(keyed(this.#path, key), encode(this.#request, request), options),
       isRepeatable: idempotent,
       hold: this.#transport.timeoutOf(options),
-      passesDeadline: true,
+      awaitsHandler: true,
     };
     const response = await this.#transport.send(idempotencyKey === undefined ? call : once(call, idempotencyKey));
     return decode(this.#response, response.body);

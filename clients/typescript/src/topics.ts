@@ -195,7 +195,7 @@ export class Topic<T> {
     const { idempotent, reply = json } = options;
     const request = message(`${this.#path}/anycast${query({ idempotent })}`, encode(this.#codec, value), options);
     const hold = this.#transport.timeoutOf(options);
-    const response = await this.#transport.send({ ...request, isRepeatable: idempotent, hold, passesDeadline: true });
+    const response = await this.#transport.send({ ...request, isRepeatable: idempotent, hold, awaitsHandler: true });
     return decode(reply, response.body);
   }
 

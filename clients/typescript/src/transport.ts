@@ -38,6 +38,8 @@ export class Transport {
   readonly #connections: Connections;
   readonly #nodes: Nodes;
   readonly #slots = new Semaphore(MAX_IN_FLIGHT);
+  /** Calls that wait for a handler must not take the places that the handler needs for its own calls. */
+  readonly #handlerSlots = new Semaphore(MAX_IN_FLIGHT);
   #state: "new" | "open" | "closing" | "closed" = "new";
   #inFlight = 0;
   #onIdle: (() => void) | undefined;
@@ -81,21 +83,22 @@ export class Transport {
     const deadline = performance.now() + timeout;
     if (request.isControl) return this.#retry(request, deadline);
     inject(request.headers);
+    const slots = request.awaitsHandler ? this.#handlerSlots : this.#slots;
     this.#inFlight++;
     try {
-      if (!this.#slots.tryAcquire()) await this.#awaitSlot(timeout, request.signal);
+      if (!slots.tryAcquire()) await this.#awaitSlot(slots, timeout, request.signal);
       try {
         return await this.#retry(request, deadline);
       } finally {
-        this.#slots.release();
+        slots.release();
       }
     } finally {
       if (--this.#inFlight === 0) this.#onIdle?.();
     }
   }
 
-  async #awaitSlot(timeout: number, signal: AbortSignal | undefined): Promise<void> {
-    if (!signal?.aborted && (await this.#slots.acquire(Math.max(timeout - MIN_ATTEMPT, timeout / 2), signal))) return;
+  async #awaitSlot(slots: Semaphore, timeout: number, signal: AbortSignal | undefined): Promise<void> {
+    if (!signal?.aborted && (await slots.acquire(Math.max(timeout - MIN_ATTEMPT, timeout / 2), signal))) return;
     signal?.throwIfAborted();
     throw new OverloadedError(
       `this client had ${MAX_IN_FLIGHT} other calls in flight until the deadline: start fewer at once`,
@@ -182,8 +185,8 @@ export function isPassing(error: unknown): boolean {
 }
 
 /** The node's own verdict must arrive before the deadline. */
-function pathOf({ path, passesDeadline }: Request, left: number): string {
-  if (!passesDeadline) return path;
+function pathOf({ path, awaitsHandler }: Request, left: number): string {
+  if (!awaitsHandler) return path;
   return `${path}${path.includes("?") ? "&" : "?"}timeout=${millis(Math.max(left * 0.9, left - 500))}ms`;
 }
 

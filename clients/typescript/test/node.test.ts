@@ -47,6 +47,13 @@ withRing("more calls than may be in flight wait their turn", async (ring, name) 
   assert.equal(new Set(sums).size, 400);
 });
 
+withRing("calls that wait for handlers leave room for the handlers' calls", async (ring, name) => {
+  const service = ring.service<number, string>(name);
+  await service.host(async () => String(await ring.store.increment(name, 1, { timeout: 20_000 })), { concurrency: 4 });
+  const sums = await Promise.all(Array.from({ length: 300 }, () => service.call("k", 1, { timeout: 50_000 })));
+  assert.equal(new Set(sums).size, 300);
+});
+
 withRing("a handler may throw what cannot be turned into a string", async (ring, name) => {
   await ring.service(name).host(() => Promise.reject(Object.create(null)));
   await assert.rejects(ring.service(name).call("k", 1), { name: "HandlerError" });

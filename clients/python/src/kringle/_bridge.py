@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import functools
+import inspect
 import os
 import queue
 import threading
@@ -81,7 +82,7 @@ class Caller:
 
         def step() -> None:
             try:
-                self._loop.call_soon_threadsafe(settle, outcome.set_result, function(*arguments))
+                self._loop.call_soon_threadsafe(settle, outcome.set_result, _finished(function(*arguments)))
             except StopIteration:
                 raise
             except Exception as failure:
@@ -89,6 +90,14 @@ class Caller:
 
         self._steps.put(step)
         return await outcome
+
+
+def _finished(result: R) -> R:
+    """Nothing would await a coroutine, so its writes would silently be left out."""
+    if inspect.iscoroutine(result):
+        result.close()
+        raise InvalidError("the blocking client cannot run an async def: pass a plain def, or use kringle.connect")
+    return result
 
 
 def run(operation: Callable[[], Awaitable[R]]) -> R:

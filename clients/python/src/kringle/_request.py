@@ -27,7 +27,7 @@ class Request:
         timeout: Seconds for all attempts; None for the client's default.
         hold: Seconds for which the node may rightly delay its response.
         patience: Seconds beyond ``hold`` after which the first attempt counts as lost.
-        passes_deadline: Whether each attempt tells the node the time that is left.
+        awaits_handler: Whether an application answers it. Each attempt then tells the node the time that is left.
         is_control: Whether it keeps something alive or waits long, and so needs no place among the calls in flight.
         is_streamed: Whether the caller reads the body of a successful response itself.
         node: The URL of the node to prefer.
@@ -43,7 +43,7 @@ class Request:
     timeout: float | None = None
     hold: float = 0
     patience: float = 2
-    passes_deadline: bool = False
+    awaits_handler: bool = False
     is_control: bool = False
     is_streamed: bool = False
     node: str | None = None

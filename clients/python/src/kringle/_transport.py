@@ -74,6 +74,8 @@ class Runtime:
         self.connections = Connections(settings, program)
         self.nodes = Nodes(settings.urls)
         self.slots = asyncio.Semaphore(_MAX_IN_FLIGHT)
+        # Calls that wait for a handler must not take the places that the handler needs for its own calls.
+        self.handler_slots = asyncio.Semaphore(_MAX_IN_FLIGHT)
         self.tasks: set[asyncio.Task[Any]] = set()
         self.workers: set[Worker] = set()
         self.resources: set[Resource] = set()
@@ -148,16 +150,17 @@ class Transport:
         if request.is_control:
             return await self._retry(runtime, request, deadline)
         _tracing.inject(request.headers)
+        slots = runtime.handler_slots if request.awaits_handler else runtime.slots
         runtime.in_flight += 1
         try:
-            if runtime.slots.locked():
-                await _await_slot(runtime.slots, timeout)
+            if slots.locked():
+                await _await_slot(slots, timeout)
             else:
-                await runtime.slots.acquire()
+                await slots.acquire()
             try:
                 return await self._retry(runtime, request, deadline)
             finally:
-                runtime.slots.release()
+                slots.release()
         finally:
             runtime.in_flight -= 1
             if not runtime.in_flight:
@@ -176,7 +179,7 @@ class Transport:
             left = max(deadline - began, 0.001)
             limit = min(left, request.hold + patience) if request.is_repeatable else left
             path = request.path
-            if request.passes_deadline:
+            if request.awaits_handler:
                 # The node's own verdict must arrive before the deadline.
                 path += f"{'&' if '?' in path else '?'}timeout={millis(max(left * 0.9, left - 0.5))}ms"
             try:

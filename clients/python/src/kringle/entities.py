@@ -141,7 +141,7 @@ class Entities(Generic[S, C, R]):
     ) -> bytes:
         path = keyed("/v1/entities/" + self._name, key, tell=tell)
         request = Request("POST", path, self._command.encode(command), message_headers(headers), timeout=timeout)
-        request.passes_deadline = True
+        request.awaits_handler = True
         # The ring waits this long for a host.
         request.hold = 3
         return (await self._transport.send(request.once(once))).body

@@ -121,6 +121,7 @@ class DeclineError(Exception):
 _BY_KIND: dict[str, type[KringleError]] = {
     "fenced": FencedError,
     "invalid-tokens": AccessError,
+    "no-route": ConfigurationError,
     "not-held": LeaseLostError,
     "overloaded": OverloadedError,
     "permission-denied": AccessError,
@@ -157,6 +158,8 @@ def _of_problem(status: int, problem: dict[str, Any]) -> KringleError:
     detail = str(problem.get("detail", status))
     if status == 401:
         detail += "; use the client folder from 'kringle init', or set KRINGLE_TOKEN to a token of this ring"
+    elif kind == "no-route":
+        detail += "; check the address, which has no path unless a proxy needs one"
     fallback = InvalidError if status < 500 else OutcomeUnknownError
     return (_BY_KIND.get(kind) or _BY_STATUS.get(status, fallback))(detail, kind, status)
 

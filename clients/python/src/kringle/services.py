@@ -64,7 +64,7 @@ class Service(Generic[T, R]):
         body = self._request.encode(request)
         call = Request("POST", keyed(self._path, key), body, message_headers(headers), is_repeatable=idempotent)
         call.timeout = call.hold = self._transport.timeout if timeout is None else timeout
-        call.passes_deadline = True
+        call.awaits_handler = True
         response = await self._transport.send(call if idempotency_key is None else call.once(idempotency_key))
         return self._response.decode(response.body)
 

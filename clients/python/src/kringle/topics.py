@@ -218,7 +218,7 @@ class Topic(Generic[T]):
         path = self._path + "/anycast" + query(idempotent=idempotent)
         request = Request("POST", path, self._codec.encode(value), message_headers(headers), is_repeatable=idempotent)
         request.timeout = request.hold = self._transport.timeout if timeout is None else timeout
-        request.passes_deadline = True
+        request.awaits_handler = True
         return Codec[Any](reply).decode((await self._transport.send(request)).body)
 
     async def accept(self, handler: Handler[Delivery[T], object], *, concurrency: int = 1) -> Worker:

@@ -41,7 +41,8 @@ public final class RouteTable {
       }
     }
     if (matches.isEmpty()) {
-      throw new ProblemException(404, "no route matches " + path + ": " + paths.hint(path));
+      throw ProblemException.named(
+          404, "no-route", "no route matches " + path + ": " + paths.hint(path));
     }
     String allowed =
         matches.stream()
