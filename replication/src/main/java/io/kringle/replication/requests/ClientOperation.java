@@ -180,6 +180,7 @@ public final class ClientOperation extends Deadline {
     if (!finished && number == attempt) {
       maybeAppended = true;
       sent = false;
+      refusal = isBlocked ? refusal : NO_LEADER;
       unreachable = Optional.of(leader.id());
       client.leaders.forget(id);
       backOff();
@@ -346,11 +347,13 @@ public final class ClientOperation extends Deadline {
           Result.failed(
               Failure.Kind.OUTCOME_UNKNOWN, "no response from the leader of " + id.brief()));
     } else {
-      Failure reason = mutation || isBlocked ? refusal : NO_LEADER;
+      boolean isBusy = refusal.kind() == Failure.Kind.OVERLOADED;
+      Failure reason = mutation || isBlocked || isBusy ? refusal : NO_LEADER;
+      String silence = sent || maybeAppended ? ", or its leader is too slow to answer" : "";
       // A client that is cut off cannot know whether the range has a leader.
       String cause =
           reason.equals(NO_LEADER)
-              ? node.ring.problem().orElse(reason.message())
+              ? node.ring.problem().orElse(reason.message() + silence)
               : reason.message();
       finish(Result.failed(reason.kind(), cause + " (key id " + id.brief() + ")"));
     }
