@@ -2,6 +2,7 @@ package io.kringle.storage.rocks;
 
 import io.kringle.common.io.DaemonThreads;
 import io.kringle.common.io.Logs;
+import io.kringle.replication.StorageSpace;
 import io.kringle.storage.table.Change;
 import io.kringle.storage.table.Table;
 import java.time.Duration;
@@ -174,7 +175,10 @@ final class RocksReclaimer implements AutoCloseable {
       collectBlobs(isUrgent);
     } catch (RocksDBException e) {
       if (!closed) {
-        LOG.warn("Failed to reclaim disk space; retrying after the next delete: {}", e.toString());
+        LOG.warn(
+            "Failed to reclaim disk space, with {} free; if this repeats, enlarge the disk: {}",
+            StorageSpace.format(freeBytes.getAsLong()),
+            e.toString());
       }
     } finally {
       if (!closed) {

@@ -78,6 +78,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   private final RocksReclaimer reclaimer;
   private final WriteThrottle throttle;
   private final long reserveBytes;
+  private final FreeSpace freeSpace;
   private final Executor step;
   private final IntegrityMarker marker;
   private final LogSyncs syncs;
@@ -105,6 +106,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     this.tables = tables;
     this.marker = marker;
     this.reserveBytes = options.reserveBytes();
+    this.freeSpace = new FreeSpace(reserveBytes);
     long memtableBytes = RocksMemory.of(options).memtableBytes();
     this.reclaimer =
         new RocksReclaimer(
@@ -426,7 +428,7 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     long now = System.nanoTime();
     if (tables.writtenBytes() - measuredAtBytes >= MEASURE_BYTES
         || now - measuredAt >= MEASURE_NANOS) {
-      freeBytes = directory.toFile().getUsableSpace();
+      freeBytes = freeSpace.measured(directory.toFile().getUsableSpace(), now);
       measuredAt = now;
       measuredAtBytes = tables.writtenBytes();
     }
