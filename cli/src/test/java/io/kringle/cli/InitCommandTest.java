@@ -258,6 +258,16 @@ class InitCommandTest {
     assertThatThrownBy(() -> Await.join(first.ended())).hasMessageContaining("was revoked");
   }
 
+  @Test
+  void admittingANewHostExtendsTheCertificateOfTheClientFolder() throws IOException {
+    output("init --nodes a,b,c @");
+    String before = Files.readString(file("client/ring.crt"));
+
+    admit("d", "--name d --hosts d");
+
+    assertThat(file("client/ring.crt")).content().isNotEqualTo(before).contains("CERTIFICATE");
+  }
+
   private Path admit(String node, String options) throws IOException {
     String key = output("node-key --data @/" + node);
     String certificate = output("ring-key admit --key @/ring.key --node " + key + " " + options);

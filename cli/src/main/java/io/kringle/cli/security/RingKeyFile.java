@@ -185,16 +185,21 @@ final class RingKeyFile {
     return key.authorityPem(hosts());
   }
 
-  /** Extends the {@code ring.crt} next to the key, if it is that of the key, to new hosts. */
+  /** Extends the {@code ring.crt} next to the key, and that of the client folder, to new hosts. */
   void updateAuthority(RingKey key, List<String> hostsBefore) {
-    Path published = file.resolveSibling(RingDirectory.RING_CERTIFICATE);
+    if (!hostsBefore.containsAll(hosts())) {
+      update(file.resolveSibling(RingDirectory.RING_CERTIFICATE), key);
+      update(
+          file.resolveSibling(RingDirectory.CLIENT).resolve(RingDirectory.RING_CERTIFICATE), key);
+    }
+  }
+
+  private void update(Path published, RingKey key) {
     try {
-      if (!hostsBefore.containsAll(hosts())
-          && Files.exists(published)
-          && key.isAuthority(Files.readString(published))) {
+      if (Files.exists(published) && key.isAuthority(Files.readString(published))) {
         AtomicFile.write(published, authority(key).getBytes(StandardCharsets.US_ASCII));
         System.err.println(
-            published + " now covers the new hosts: import it again where browsers or curl use it");
+            published + " now covers the new hosts: replace its copies, or HTTPS will reject them");
       }
     } catch (IOException unusable) {
       throw failure("cannot update ", published, unusable);
