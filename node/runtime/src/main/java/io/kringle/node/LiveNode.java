@@ -208,9 +208,7 @@ public final class LiveNode implements Kringle {
 
   private static KringleException explain(Throwable failure) {
     Throwable cause = ApiFailures.cause(failure);
-    return cause instanceof KringleException known
-        ? known
-        : ApiFailures.cannotStart(String.valueOf(cause.getMessage()), cause);
+    return cause instanceof KringleException known ? known : ApiFailures.cannotStart(cause);
   }
 
   @Override

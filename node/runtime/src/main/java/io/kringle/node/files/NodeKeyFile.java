@@ -14,6 +14,10 @@ import java.nio.file.Path;
 public final class NodeKeyFile {
   private NodeKeyFile() {}
 
+  static Path in(Path directory) {
+    return directory.resolve("node.key");
+  }
+
   /**
    * Stores the certificate with which a ring has admitted the node.
    *
@@ -38,7 +42,7 @@ public final class NodeKeyFile {
    * @throws KringleException of kind {@code CANNOT_START} that names the file
    */
   public static SigningKey readOrCreate(Path directory) {
-    Path file = directory.resolve("node.key");
+    Path file = in(directory);
     try {
       if (Files.exists(file)) {
         return SigningKey.ofPem(Files.readString(file));

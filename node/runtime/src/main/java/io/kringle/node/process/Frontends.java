@@ -53,7 +53,7 @@ final class Frontends {
     } catch (CompletionException failed) {
       servers.values().forEach(Frontend.Server::stop);
       Throwable cause = failed.getCause() == null ? failed : failed.getCause();
-      throw ApiFailures.cannotStart(String.valueOf(cause.getMessage()), cause);
+      throw ApiFailures.cannotStart(cause);
     }
   }
 

@@ -295,6 +295,16 @@ class NodeSecurityTest {
   }
 
   @Test
+  void aMissingKeyIsNamedInsteadOfReplaced() throws IOException {
+    admit(Optional.empty(), QUARTER);
+    Files.delete(NodeKeyFile.in(data()));
+
+    assertThatThrownBy(() -> security().identification().credentials())
+        .hasMessageContaining("node.key is missing");
+    assertThat(NodeKeyFile.in(data())).doesNotExist();
+  }
+
+  @Test
   void aReloadRefusesWhatCannotWorkAndSaysSoUntilItIsMended() throws IOException {
     Admitted first = admit(Optional.empty(), QUARTER);
     NodeSecurity security = security();

@@ -141,6 +141,16 @@ public final class ApiFailures {
     return new KringleException(KringleException.Kind.CANNOT_START, message);
   }
 
+  /** Creates the same exception for an unexpected failure. */
+  public static KringleException cannotStart(Throwable cause) {
+    String message =
+        cause instanceof NoClassDefFoundError
+            ? "cannot load a class (%s): unpack the installation again, or check the dependencies"
+                .formatted(cause.getMessage())
+            : String.valueOf(cause.getMessage());
+    return cannotStart(message, cause);
+  }
+
   /** Creates the same exception with a cause. */
   public static KringleException cannotStart(String message, Throwable cause) {
     return new KringleException(KringleException.Kind.CANNOT_START, message, cause);

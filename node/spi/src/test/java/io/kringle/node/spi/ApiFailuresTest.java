@@ -19,6 +19,12 @@ final class ApiFailuresTest {
   private final IOException root = new IOException("disk");
 
   @Test
+  void aMissingClassAtTheStartIsExplained() {
+    assertThat(ApiFailures.cannotStart(new NoClassDefFoundError("org/rocksdb/RocksDB")))
+        .hasMessageContainingAll("org/rocksdb/RocksDB", "unpack the installation again");
+  }
+
+  @Test
   void everyKindOfFailureHasItsKindOfException() {
     assertThat(Failure.Kind.values())
         .allSatisfy(
