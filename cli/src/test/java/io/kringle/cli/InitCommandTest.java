@@ -265,7 +265,10 @@ class InitCommandTest {
 
     admit("d", "--name d --hosts d");
 
-    assertThat(file("client/ring.crt")).content().isNotEqualTo(before).contains("CERTIFICATE");
+    assertThat(file("client/ring.crt"))
+        .hasSameTextualContentAs(file("ring.crt"))
+        .content()
+        .isNotEqualTo(before);
   }
 
   private Path admit(String node, String options) throws IOException {

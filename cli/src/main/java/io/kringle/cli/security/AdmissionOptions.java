@@ -85,7 +85,7 @@ final class AdmissionOptions {
             .reduce((first, last) -> last);
     if (previous.filter(file::isRevoked).isPresent()) {
       throw new IllegalArgumentException(
-          "key %s was revoked: delete node.key on its machine, and admit the new key"
+          "key %s was revoked: delete node.key and node.crt on its machine, and admit a new key"
               .formatted(text));
     }
     String nodeName =

@@ -188,16 +188,17 @@ final class RingKeyFile {
   /** Extends the {@code ring.crt} next to the key, and that of the client folder, to new hosts. */
   void updateAuthority(RingKey key, List<String> hostsBefore) {
     if (!hostsBefore.containsAll(hosts())) {
-      update(file.resolveSibling(RingDirectory.RING_CERTIFICATE), key);
-      update(
-          file.resolveSibling(RingDirectory.CLIENT).resolve(RingDirectory.RING_CERTIFICATE), key);
+      String authority = authority(key);
+      Path client = file.resolveSibling(RingDirectory.CLIENT);
+      update(file.resolveSibling(RingDirectory.RING_CERTIFICATE), key, authority);
+      update(client.resolve(RingDirectory.RING_CERTIFICATE), key, authority);
     }
   }
 
-  private void update(Path published, RingKey key) {
+  private static void update(Path published, RingKey key, String authority) {
     try {
       if (Files.exists(published) && key.isAuthority(Files.readString(published))) {
-        AtomicFile.write(published, authority(key).getBytes(StandardCharsets.US_ASCII));
+        AtomicFile.write(published, authority.getBytes(StandardCharsets.US_ASCII));
         System.err.println(
             published + " now covers the new hosts: replace its copies, or HTTPS will reject them");
       }

@@ -59,21 +59,10 @@ final class CredentialFiles {
   SigningKey ownKey() {
     SigningKey key = ownKey;
     if (key == null) {
-      data.ifPresent(CredentialFiles::requireKeyOfCertificate);
       key = data.map(NodeKeyFile::readOrCreate).orElseGet(SigningKey::create);
       ownKey = key;
     }
     return key;
-  }
-
-  /** A new key would not fit the certificate, and would hide that the right one is missing. */
-  private static void requireKeyOfCertificate(Path directory) {
-    Path key = NodeKeyFile.in(directory);
-    if (Files.exists(admission(directory)) && Files.notExists(key)) {
-      throw ApiFailures.cannotStart(
-          "%s is missing, but %s needs it: copy both files, or create a key with 'kringle node-key' and admit it"
-              .formatted(key, admission(directory)));
-    }
   }
 
   /**

@@ -14,10 +14,6 @@ import java.nio.file.Path;
 public final class NodeKeyFile {
   private NodeKeyFile() {}
 
-  static Path in(Path directory) {
-    return directory.resolve("node.key");
-  }
-
   /**
    * Stores the certificate with which a ring has admitted the node.
    *
@@ -42,10 +38,16 @@ public final class NodeKeyFile {
    * @throws KringleException of kind {@code CANNOT_START} that names the file
    */
   public static SigningKey readOrCreate(Path directory) {
-    Path file = in(directory);
+    Path file = directory.resolve("node.key");
     try {
       if (Files.exists(file)) {
         return SigningKey.ofPem(Files.readString(file));
+      }
+      Path certificate = CredentialFiles.admission(directory);
+      if (Files.exists(certificate)) {
+        // A new key would not fit it, and would hide that the right one is missing.
+        throw new IllegalArgumentException(
+            "it is missing: copy it with " + certificate + ", or delete that to admit a new key");
       }
       PrivateFiles.createDirectory(directory);
       SigningKey key = SigningKey.create();

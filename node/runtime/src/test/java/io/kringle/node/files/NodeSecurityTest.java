@@ -297,11 +297,12 @@ class NodeSecurityTest {
   @Test
   void aMissingKeyIsNamedInsteadOfReplaced() throws IOException {
     admit(Optional.empty(), QUARTER);
-    Files.delete(NodeKeyFile.in(data()));
+    Files.delete(data().resolve("node.key"));
 
+    assertThatThrownBy(this::open).hasMessageContaining("node.key: it is missing");
     assertThatThrownBy(() -> security().identification().credentials())
-        .hasMessageContaining("node.key is missing");
-    assertThat(NodeKeyFile.in(data())).doesNotExist();
+        .hasMessageContaining("node.key: it is missing");
+    assertThat(data().resolve("node.key")).doesNotExist();
   }
 
   @Test
