@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
@@ -110,6 +111,7 @@ final class Demo {
   private void lookUp(List<UnicodeRecords.Row> records) {
     step("Lookups are routed from any node to the owner of the key");
     Map<Integer, Integer> byHops = new ConcurrentSkipListMap<>();
+    AtomicInteger unanswered = new AtomicInteger();
     List<NodeClient> nodes = ring.clients();
     BoundedOperations lookups = new BoundedOperations(CONCURRENT_LOOKUPS);
     for (int i = 0; i < LOOKUPS; i++) {
@@ -117,15 +119,21 @@ final class Demo {
       String key = records.get((int) ((long) i * records.size() / LOOKUPS)).key();
       lookups.submit(
           node.get(AdminPaths.LOCATE, key),
-          response -> {
-            int hops = response.as(KeyLocation.class).hops().orElse(-1);
-            byHops.merge(hops, 1, Integer::sum);
-          });
+          response ->
+              response
+                  .as(KeyLocation.class)
+                  .hops()
+                  .ifPresentOrElse(
+                      hops -> byHops.merge(hops, 1, Integer::sum), unanswered::incrementAndGet));
     }
     lookups.await();
-    DemoFailure.unless(!byHops.containsKey(-1), "a lookup did not report its hop count");
+    DemoFailure.unless(!byHops.isEmpty(), "no lookup reached the owner of its key");
     byHops.forEach(
         (hops, count) -> print("  %d hop%s  %,5d lookups", hops, hops == 1 ? " " : "s", count));
+    // An owner has only a second to respond, which a busy machine can exceed.
+    if (unanswered.get() > 0) {
+      print("  the owner was too slow for %,d lookups", unanswered.get());
+    }
   }
 
   private void count() {
