@@ -44,7 +44,7 @@ public final class NodeKeyFile {
         return SigningKey.ofPem(Files.readString(file));
       }
       Path certificate = CredentialFiles.admission(directory);
-      if (Files.exists(certificate)) {
+      if (Files.exists(certificate) && Files.size(certificate) > 0) {
         // A new key would not fit it, and would hide that the right one is missing.
         throw new IllegalArgumentException(
             "it is missing: copy it with " + certificate + ", or delete that to admit a new key");

@@ -305,6 +305,17 @@ class NodeSecurityTest {
     assertThat(data().resolve("node.key")).doesNotExist();
   }
 
+  /** A shell creates the file before it runs the commands whose output is redirected there. */
+  @Test
+  void aKeyIsCreatedBesideAnEmptyCertificateFile() throws IOException {
+    Files.createDirectories(data());
+    Files.createFile(CredentialFiles.admission(data()));
+
+    SigningKey key = NodeKeyFile.readOrCreate(data());
+
+    assertThat(data().resolve("node.key")).hasContent(key.toPem());
+  }
+
   @Test
   void aReloadRefusesWhatCannotWorkAndSaysSoUntilItIsMended() throws IOException {
     Admitted first = admit(Optional.empty(), QUARTER);
