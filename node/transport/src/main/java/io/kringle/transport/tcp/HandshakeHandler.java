@@ -337,7 +337,9 @@ final class HandshakeHandler {
       log.debug(line);
     }
     context.counters().refused(cause.reason());
-    if (!cause.reason().endsWith(ConnectionQuota.DECLINED)) {
+    // Neither is a fault. The seeds of a node usually include its own host name.
+    if (!(cause instanceof ConnectionEnd.Self)
+        && !cause.reason().endsWith(ConnectionQuota.DECLINED)) {
       context.inbound().connectionRejected(connection.remoteAddress(), cause.reason());
     }
     connection.markEnded(cause);

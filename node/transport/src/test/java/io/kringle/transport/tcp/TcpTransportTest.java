@@ -239,6 +239,15 @@ class TcpTransportTest {
     assertThat(a.contactFailed.get(0).reason()).contains("that is this node");
   }
 
+  /** The seeds of a node usually include its own host name. */
+  @Test
+  void connectingToOwnAddressIsNotReportedAsARefusedConnection() {
+    TestNode a = node("a");
+    a.contact(a.endpoint(), new Numbered(1));
+    eventually(() -> a.ownAddresses.size() == 1);
+    assertThat(a.rejections).isEmpty();
+  }
+
   @Test
   void ringsOfDifferentIdsRefuseEachOther() {
     TestNode a = node("a");
