@@ -7,14 +7,27 @@ import io.kringle.AnycastOptions;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.pubsub.messages.MessageId;
+import io.kringle.pubsub.messages.TreeMessage.Adopt;
+import io.kringle.pubsub.messages.TreeMessage.AskClient;
+import io.kringle.pubsub.messages.TreeMessage.JoinTree;
+import io.kringle.pubsub.messages.TreeMessage.Offer;
+import io.kringle.pubsub.messages.TreeMessage.ProbeRequest;
 import io.kringle.pubsub.protocol.Cluster.Listener;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.routing.AskOptions;
+import io.kringle.routing.RouterConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -223,6 +236,32 @@ class AnycastTest {
       cluster.run(0.5);
     }
     assertThat(listeners).allMatch(listener -> listener.offers.size() == 5);
+  }
+
+  /** The parent may have restarted since it relayed the same offer, which the sender has resent. */
+  @Test
+  void overloadedParentDoesNotPromiseThatItsClientGotNoOffer() {
+    Cluster cluster = Cluster.fixed(1, 2);
+    Node parent = cluster.rootOf(TOPIC);
+    Node sender = cluster.nodes.get(1 - cluster.nodes.indexOf(parent));
+    Peer client = new Peer(Id.MAX, Endpoint.ofClient(Id.MAX), 1);
+    parent.topics.received(client, new Adopt(new JoinTree(TOPIC, client, 1, false), 0));
+    ProbeRequest probe = new ProbeRequest(TOPIC);
+    for (int i = 0; i < RouterConfig.DEFAULT.maxInFlight(); i++) {
+      parent.router.ask(client, probe, AskOptions.DEFAULT, unused -> {});
+    }
+    Offer offer = new Offer(TOPIC, new MessageId(sender.peer.id(), 1, 1), 0, 1, 1_000, Bytes.EMPTY);
+    Outcome<Message> outcome = new Outcome<>();
+
+    sender.router.ask(
+        parent.peer,
+        new AskClient(TOPIC, client.id(), Optional.of(offer)),
+        AskOptions.DEFAULT,
+        outcome);
+    cluster.simulation.runUntil(() -> outcome.result != null, Duration.ofSeconds(1));
+
+    assertThat(failure(outcome).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+    assertThat(failure(outcome).message()).contains("already in flight");
   }
 
   @Test

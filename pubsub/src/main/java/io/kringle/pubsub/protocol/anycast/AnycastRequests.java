@@ -102,7 +102,25 @@ public final class AnycastRequests {
             .offer()
             .map(offer -> Duration.ofMillis(Math.max(1, offer.timeoutMillis())))
             .orElse(TopicsConfig.OFFER_TIMEOUT);
-    context.routing().ask(client.get(), body, AskOptions.within(timeout), responder::complete);
+    context
+        .routing()
+        .ask(
+            client.get(),
+            body,
+            AskOptions.within(timeout),
+            answer -> responder.complete(relayed(answer)));
+  }
+
+  /**
+   * {@code OVERLOADED} would let the sender offer the message to another subscriber. This node
+   * cannot promise that the client has not got it, because it may have relayed the same request
+   * before a restart.
+   */
+  private static Result<Message> relayed(Result<Message> answer) {
+    return answer instanceof Result.Failed<Message> failed
+            && answer.hasFailed(Failure.Kind.OVERLOADED)
+        ? Result.failed(Failure.Kind.OUTCOME_UNKNOWN, failed.failure().message())
+        : answer;
   }
 
   /**
