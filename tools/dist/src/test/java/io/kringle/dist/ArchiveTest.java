@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Unpacks the archive that {@code mvn package -Pdist} built, and uses it as an operator would. */
 @Tag("long")
@@ -111,6 +113,20 @@ final class ArchiveTest {
     } finally {
       Files.writeString(file, platform);
     }
+  }
+
+  /** The names are in the notation of printf, because Java cannot create the second. */
+  @ParameterizedTest
+  @CsvSource({"a:b, has a colon", "caf\\351, is not UTF-8"})
+  void explainsAnInstallationPathThatJavaCannotUse(String name, String reason) throws Exception {
+    String script =
+        """
+        copy=$(printf "$1") && mkdir "$copy" && trap 'rm -r "$copy"' EXIT
+        cp -R "$2/bin" "$2/lib" "$copy" && ! "$copy/bin/kringle" --version 2>errors && tr -cd ' -~' <errors
+        """;
+
+    assertThat(succeed("bash", "-c", script, "bash", name, home.toString()))
+        .contains(reason, "move the installation");
   }
 
   @Test
