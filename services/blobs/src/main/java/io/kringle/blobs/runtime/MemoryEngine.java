@@ -56,6 +56,7 @@ public final class MemoryEngine implements BlobEngine {
   public static final class Disk {
     final NavigableMap<BlobId, Stored> files = new TreeMap<>();
     private final Set<BlobId> released = new HashSet<>();
+    private final Set<BlobId> erasedEstablished = new HashSet<>();
     boolean isFull;
     boolean isSlowToErase;
     private long capacity = 1L << 50;
@@ -79,6 +80,24 @@ public final class MemoryEngine implements BlobEngine {
     /** Returns whether the disk has a durable copy, or had one until it was released or erased. */
     public boolean hadDurable(BlobId id) {
       return hasDurable(id) || released.contains(id);
+    }
+
+    /**
+     * Returns whether the disk has a durable copy, or its node has left with an established one.
+     */
+    public boolean hasDurableOrLeftWith(BlobId id) {
+      return hasDurable(id) || erasedEstablished.contains(id);
+    }
+
+    private void erase(BlobId id) {
+      boolean isDurable = hasDurable(id);
+      Stored file = files.remove(id);
+      if (file != null && isDurable) {
+        released.add(id);
+        if (!file.isProvisional) {
+          erasedEstablished.add(id);
+        }
+      }
     }
   }
 
@@ -312,8 +331,7 @@ public final class MemoryEngine implements BlobEngine {
     if (disk.isSlowToErase) {
       return new CompletableFuture<>();
     }
-    ids.stream().filter(disk::hasDurable).forEach(disk.released::add);
-    ids.forEach(disk.files::remove);
+    ids.forEach(disk::erase);
     return CompletableFuture.completedFuture(null);
   }
 

@@ -132,20 +132,30 @@ public final class BlobsDriver implements Driver {
         info -> stored(name, info, began, namesCopies));
   }
 
-  /** The copies on erased disks count, because they may have been erased during the put. */
+  /**
+   * The copies on erased disks count, because they may have been erased during the put. So does the
+   * copy of a holder that has left after the publication, provided that a majority remains.
+   */
   private void stored(String name, BlobInfo info, long beganNanos, boolean namesCopies) {
-    long copies = disks.values().stream().filter(disk -> disk.hasDurable(id(name))).count();
+    long copies = disksWith(disk -> disk.hasDurable(id(name)));
+    long published = disksWith(disk -> disk.hasDurableOrLeftWith(id(name)));
     int members = Math.min(context.fleet().fewestMembersSince(beganNanos), fewestKnownMembers());
     // A put reports the copies of its publication, and a holder may leave before the name is set.
-    long made = disks.values().stream().filter(disk -> disk.hadDurable(id(name))).count();
+    long made = disksWith(disk -> disk.hadDurable(id(name)));
     int all = Math.min(COPIES, members);
-    if (copies < (namesCopies ? all : Math.min(all, all / 2 + 1)) || made < info.copies()) {
+    if (copies < Math.min(all, all / 2 + 1)
+        || (namesCopies && published < all)
+        || made < info.copies()) {
       context.fail(
           "the put of '%s' with %d copies in a ring of %d succeeded with %d, and reported %d"
               .formatted(name, COPIES, members, copies, info.copies()));
     }
     blobs.add(name);
     context.count(FIGURE);
+  }
+
+  private long disksWith(Predicate<Disk> copy) {
+    return disks.values().stream().filter(copy).count();
   }
 
   /** A lower bound: whether a leaf can name an absent member depends on when the leaf started. */
