@@ -293,13 +293,12 @@ public sealed interface RecordMessage extends ClientMessage {
     public boolean fits(int asked) {
       int next = 0;
       for (At at : found) {
-        if (at.position() < next) {
+        if (at.position() < next || at.position() >= asked) {
           return false;
         }
         next = at.position() + 1;
       }
-      return next <= asked
-          && !(full && found.isEmpty())
+      return !(full && found.isEmpty())
           && locked.stream().allMatch(position -> position >= 0 && position < asked);
     }
   }

@@ -80,9 +80,10 @@ class ClientFuzzTest {
     assertThat(failures).isEmpty();
   }
 
-  @Test
-  void forgedResponsesCrashNoNode() {
-    FuzzedRing ring = new FuzzedRing(new SplittableRandom(Long.getLong("fuzz.seed", 1)));
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void forgedResponsesCrashNoNode(long seed) {
+    FuzzedRing ring = new FuzzedRing(new SplittableRandom(seed));
     ring.startVictim();
     ring.containFaults();
     ring.lie();

@@ -96,8 +96,11 @@ final class FuzzedRing {
   private Message transmit(Message message) {
     if (isLying && message instanceof Reply reply && random.nextInt(4) == 0) {
       Optional<Message> truth = Corpus.decode(reply.body().array());
-      byte[] lie = forger().message(truth.orElseThrow().getClass(), truth);
-      return new Reply(reply.request(), reply.acked(), Bytes.of(lie));
+      // The response of a hostile client may be malformed already.
+      if (truth.isPresent()) {
+        byte[] lie = forger().message(truth.get().getClass(), truth);
+        return new Reply(reply.request(), reply.acked(), Bytes.of(lie));
+      }
     }
     return Corpus.CODEC.get().decode(Corpus.CODEC.get().encode(message));
   }
