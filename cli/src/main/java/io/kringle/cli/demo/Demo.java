@@ -41,7 +41,6 @@ final class Demo {
 
   private static final int UPDATES_PER_NODE = 50;
   private static final int LOOKUPS = 1_000;
-  private static final int CONCURRENT_LOOKUPS = 192;
 
   private static final int BATCH_SIZE = 500;
   private static final int CONCURRENT_BATCHES = 6;
@@ -113,7 +112,8 @@ final class Demo {
     Map<Integer, Integer> byHops = new ConcurrentSkipListMap<>();
     AtomicInteger unanswered = new AtomicInteger();
     List<NodeClient> nodes = ring.clients();
-    BoundedOperations lookups = new BoundedOperations(CONCURRENT_LOOKUPS);
+    // On a busy machine, the nodes would shed part of a larger burst.
+    BoundedOperations lookups = new BoundedOperations(NODES);
     for (int i = 0; i < LOOKUPS; i++) {
       NodeClient node = nodes.get(i % nodes.size());
       String key = records.get((int) ((long) i * records.size() / LOOKUPS)).key();
