@@ -86,6 +86,7 @@ public final class DataDirectory implements AutoCloseable {
    */
   public static DataDirectory open(Path path, Optional<Id> wanted, RandomGenerator random) {
     requireNameable(path.toString(), System.getProperty("sun.jnu.encoding", ""));
+    ForeignDirectories.refuse(path);
     FileChannel lock = lock(path);
     try {
       delete(path.resolve(SCRATCH));

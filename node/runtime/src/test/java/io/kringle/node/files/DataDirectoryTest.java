@@ -13,6 +13,7 @@ import io.kringle.ring.membership.RememberedPeers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
@@ -200,6 +201,34 @@ class DataDirectoryTest {
     Files.createDirectories(temporary.resolve("data/records"));
 
     assertThatThrownBy(() -> open("data")).hasMessageContaining("records, but identity");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"scratch", "www"})
+  void refusesDirectoryOfAnotherProgramWithoutChangingIt(String name) throws IOException {
+    Path foreign = Files.createDirectories(temporary.resolve("srv").resolve(name));
+    Path file = Files.writeString(foreign.resolve("notes"), "precious");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+
+    assertThatThrownBy(() -> open("srv").close())
+        .hasMessageContainingAll("'" + name + "'", "a directory of its own");
+
+    assertThat(file).hasContent("precious");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-r--r--");
+    assertThat(temporary.resolve("srv").toFile().list()).containsExactly(name);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"kringle.conf", "blobs/0a.data", "records.aside-1/CURRENT", "lost+found/1"})
+  void newNodeAcceptsSettingsAndFilesOfAnEarlierNode(String name) throws IOException {
+    Path file = temporary.resolve("data").resolve(name);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, "kept");
+
+    open("data").close();
+
+    assertThat(file).hasContent("kept");
   }
 
   @Test
