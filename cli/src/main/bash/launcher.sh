@@ -38,13 +38,15 @@ fail() {
 archive() {
   local data
   echo 'kringle: writing a class archive for faster starts, which takes some seconds the first time' >&2
-  data=$(mktemp -d)
   # Until it is written again, the old file must not vouch for the new archive.
-  rm -f "$classes.args"
+  rm -f "$classes.args" "$classes.new"
   printf '%s' "$java_arguments" >"$classes.args.new"
-  "$java" "${options[@]}" -XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit="$classes.new" "@$classes.args.new" io.kringle.cli.CdsTrainingRun "$data" \
-    </dev/null &>/dev/null || rm -f "$classes.new"
-  rm -rf "$data"
+  # The caller tests the result, which turns off errexit in this function.
+  if data=$(mktemp -d); then
+    "$java" "${options[@]}" -XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit="$classes.new" "@$classes.args.new" io.kringle.cli.CdsTrainingRun "$data" \
+      </dev/null &>/dev/null || rm -f "$classes.new"
+    rm -rf "$data"
+  fi
   if [[ ! -s $classes.new ]]; then : >"$classes.new"; fi
   sync "$classes.new" 2>/dev/null || true
   cksum <"$classes.new" >"$classes.sum"
@@ -159,8 +161,6 @@ launch() {
     archive_current || archive || true
     exec 9<&-
     if archive_current; then is_current=true; fi
-  elif ! $is_current && [[ ${1:-} == node && -s $classes ]]; then
-    echo "kringle: the class archive is for another location or Java, so starts are slower; run 'kringle --version' as a user who may write to ${classes%/*}" >&2
   fi
   # Otherwise RocksDB starts a shell to detect the C library.
   if [[ ${1:-} != serve && ${1:-} != task && ${1:-} != lease ]] && ! compgen -G '/lib/ld-musl-*' >/dev/null; then export ROCKSDB_MUSL_LIBC=false; fi
@@ -171,6 +171,8 @@ launch() {
     options+=(-XX:SharedArchiveFile="$classes" -Xlog:disable '-Xlog:all=error,cds*=off:stderr')
     # Relocating the archive costs more than reading it, and makes all its pages private to the process.
     options+=(-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
+  elif [[ ${1:-} == node && -e $classes ]]; then
+    echo "kringle: the class archive is empty, damaged, or for another location or Java, so starts are slower; delete $classes, and run 'kringle --version' as a user who may write there" >&2
   fi
 
   # After running out of memory, the state of the process is unknown, so kill it. Exit code 137 is unambiguous, whereas

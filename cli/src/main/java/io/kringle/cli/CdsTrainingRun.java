@@ -1,6 +1,7 @@
 package io.kringle.cli;
 
 import io.kringle.Kringle;
+import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.StandardOutput;
 import io.kringle.testkit.FreeAddresses;
 import java.nio.file.Path;
@@ -22,13 +23,18 @@ final class CdsTrainingRun {
     Path ring = Path.of(arguments[0], "ring");
     List<String> ports =
         FreeAddresses.of(4).stream().map(address -> address.split(":", 2)[1]).toList();
-    Main.run(
-        "init",
-        "--local",
-        "--nodes=a,b",
-        "--port=" + ports.get(0) + "," + ports.get(1),
-        "--http-port=" + ports.get(2) + "," + ports.get(3),
-        ring.toString());
+    int exit =
+        Main.run(
+            "init",
+            "--local",
+            "--nodes=a,b",
+            "--port=" + ports.get(0) + "," + ports.get(1),
+            "--http-port=" + ports.get(2) + "," + ports.get(3),
+            ring.toString());
+    if (exit != Exit.DONE) {
+      // The directory may hold someone's ring, whose records the training would overwrite.
+      System.exit(exit);
+    }
     Main.run("node", "--config", ring.resolve("a/kringle.conf").toString(), "--print-config");
     CompletableFuture.allOf(start(ring.resolve("a")), start(ring.resolve("b"))).join();
     Kringle client = start(ring.resolve("client")).join();

@@ -412,22 +412,72 @@ class ScriptTest {
     }
   }
 
-  /** Here a Java that writes a small archive, and else tells its options. */
+  @Test
+  void unusableTemporaryDirectoryLeavesTheWorkingDirectoryAlone()
+      throws IOException, InterruptedException {
+    Path other = homes.create(directory.resolve("no-tmp"));
+    Run run = bash("mkdir here && cd here && TMPDIR=$PWD/missing '" + other + "' --version");
+
+    assertThat(run.exit()).as(run.err()).isZero();
+    assertThat(directory.resolve("here")).isEmptyDirectory();
+  }
+
+  @Test
+  void demoDoesNotJoinTheRingOfTheEnvironment() throws IOException, InterruptedException {
+    Run run = bash("KRINGLE_SEEDS=" + node.listen() + " $K demo");
+
+    assertThat(run.exit()).as(run.text()).isEqualTo(Exit.FAILED);
+    assertThat(run.text()).contains("KRINGLE_SEEDS is set");
+  }
+
+  @Test
+  void trainingRunDoesNotStartAnExistingRing() throws IOException, InterruptedException {
+    Run run =
+        bash(
+            """
+            $K init --local --nodes a,b used/ring >/dev/null
+            "$JAVA_HOME/bin/java" -cp home/cli/target/kringle-cli-test.jar %s used
+            """
+                .formatted(CdsTrainingRun.class.getName()));
+
+    assertThat(run.err()).contains("ring exists");
+    assertThat(bash("find used -name identity.json").out()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "damaged"})
+  void nodeSaysHowToReplaceAnUnusableClassArchive(String content)
+      throws IOException, InterruptedException {
+    Path other = homes.create(directory.resolve("slow-" + content));
+    Path archive = other.resolveSibling("cli/target/classes-0.jsa");
+    String run = withFakeJava(other) + " node";
+    assertThat(bash(run).err()).doesNotContain("slower");
+
+    Files.writeString(archive, content);
+    assertThat(bash(run).err()).contains("starts are slower", "delete " + archive);
+  }
+
   @Test
   void damagedClassDataArchiveIsNotPassedToJava() throws IOException, InterruptedException {
     Path other = homes.create(directory.resolve("cut"));
+    String run = withFakeJava(other) + " --version";
+    assertThat(bash(run).text()).contains("SharedArchiveFile");
+
+    Files.writeString(other.resolveSibling("cli/target/classes-0.jsa"), "glasses\n");
+    assertThat(bash(run).text()).contains("--version").doesNotContain("SharedArchiveFile");
+  }
+
+  /** Returns a command for a script whose Java writes a small archive, and prints its options. */
+  private static String withFakeJava(Path other) throws IOException {
+    Path java = Files.createDirectories(other.resolveSibling("bin")).resolve("java");
     Files.writeString(
-        Files.createDirectories(other.resolveSibling("bin")).resolve("java"),
+        java,
 """
 #!/bin/sh
 for each; do case $each in *AtExit=*) echo classes >"${each#*=}" ;; esac; done
 echo "$@"
 """);
-    String run = "chmod +x cut/bin/java; JAVA_HOME=$PWD/cut '" + other + "' --version";
-    assertThat(bash(run).text()).contains("SharedArchiveFile");
-
-    Files.writeString(other.resolveSibling("cli/target/classes-0.jsa"), "glasses\n");
-    assertThat(bash(run).text()).contains("--version").doesNotContain("SharedArchiveFile");
+    return "chmod +x '%s'; JAVA_HOME='%s' '%s'".formatted(java, other.getParent(), other);
   }
 
   @Test

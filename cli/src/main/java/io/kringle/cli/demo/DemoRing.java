@@ -46,6 +46,10 @@ final class DemoRing implements AutoCloseable {
 
   /** Starts the first node, which creates the ring, and then the others concurrently. */
   void start(List<String> names) {
+    if (!System.getenv().getOrDefault("KRINGLE_SEEDS", "").isBlank()) {
+      throw new DemoFailure(
+          "KRINGLE_SEEDS is set, so the demo would join that ring and write to it; unset it");
+    }
     startOne(names.get(0), "");
     String seed = process(names.get(0)).listen();
     Executor threads = task -> new Thread(task).start();
