@@ -102,7 +102,9 @@
     <copy todir="${home}" file="${target}/sbom.json" failonerror="false"/>
     <!-- The poms of this Akka name a licence that has since changed: see docs/reference/dependencies.md. -->
     <replaceregexp match='"BUSL-1\.1",\s*"url" : "[^"]*"([\s\]},]*"purl" : "pkg:maven/com\.typesafe\.akka/[^@]*@2\.8\.5\?)'
-                   replace='"Apache-2.0", "url" : "https://www.apache.org/licenses/LICENSE-2.0"\1' flags="g" encoding="UTF-8">
+                   replace='"Apache-2.0", "url" : "https://www.apache.org/licenses/LICENSE-2.0", "properties" : [{"name" : "kringle:evidence",
+                            "value" : "change date 2026-09-20; see docs/reference/dependencies.md#the-licence-of-akka"}]\1'
+                   flags="g" encoding="UTF-8">
       <fileset dir="${home}" includes="sbom.json"/>
     </replaceregexp>
     <copy todir="${home}/lib" file="${root}/cli/src/main/bash/launcher.sh"/>

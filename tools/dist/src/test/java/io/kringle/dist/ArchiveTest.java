@@ -241,6 +241,7 @@ final class ArchiveTest {
         .filteredOn(component -> component.path("group").asText().equals("com.typesafe.akka"))
         .extracting(component -> component.at("/licenses/0/license/id").asText())
         .containsOnly("Apache-2.0");
+    assertThat(sbom).content().contains("docs/reference/dependencies.md#the-licence-of-akka");
   }
 
   @Test
