@@ -44,6 +44,8 @@ final class FrontendTest {
 
   @Test
   void aFrontendThatFailsEndsTheStart() throws IOException {
+    // A new node would refuse the subdirectory before its frontends start.
+    start().close();
     Files.createDirectory(data.resolve(GuessingFrontend.FILE));
 
     assertThatThrownBy(this::start).hasMessageContaining("is a directory");
