@@ -50,6 +50,7 @@ public final class CatalogClient {
   /** For a heartbeat or a refresh, which is repeated anyway. */
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(4);
 
+  private static final long SOURCES_LIFETIME_NANOS = Duration.ofSeconds(5).toNanos();
   private static final int MAX_DELETE_ATTEMPTS = 8;
   private static final int MAX_REMEMBERED_BLOBS = 1_024;
 
@@ -58,7 +59,9 @@ public final class CatalogClient {
   private final World world;
 
   /** The sources that the catalog named in the latest lookups. */
-  private final BoundedMap<BlobId, List<Peer>> sources = new BoundedMap<>(MAX_REMEMBERED_BLOBS);
+  private final BoundedMap<BlobId, Sources> sources = new BoundedMap<>(MAX_REMEMBERED_BLOBS);
+
+  private record Sources(List<Peer> peers, long askedAt) {}
 
   CatalogClient(ServiceClient client, Supplier<Peer> self, World world) {
     this.world = world;
@@ -86,7 +89,7 @@ public final class CatalogClient {
     return query(CatalogShards.of(lookup.blob()), lookup, TIMEOUT)
         .map(
             found -> {
-              sources.putNewest(found.entry().id(), found.sources());
+              sources.putNewest(found.entry().id(), new Sources(found.sources(), world.now()));
               return found;
             });
   }
@@ -117,8 +120,18 @@ public final class CatalogClient {
     return Failure.of(Failure.Kind.CORRUPT, "the manifest does not match the blob id " + id);
   }
 
+  /**
+   * Returns the sources of a download, and looks them up again for a later call if they are old.
+   * Idle holders do not announce themselves, and a catalog names none until they have reported.
+   */
   List<Peer> knownSources(BlobId id) {
-    return sources.getOrDefault(id, List.of());
+    Sources known = sources.getOrDefault(id, new Sources(List.of(), world.now()));
+    if (world.now() - known.askedAt() >= SOURCES_LIFETIME_NANOS) {
+      known = new Sources(known.peers(), world.now());
+      lookup(new Lookup(self.get(), id.hex(), false, true)).start(result -> {});
+    }
+    sources.putNewest(id, known);
+    return known.peers();
   }
 
   /** Lists the blobs whose ids follow {@code after}. */
