@@ -88,54 +88,51 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <root.dir>${maven.multiModuleProjectDirectory}</root.dir>
 
     <!-- What the software runs on: docs/reference/dependencies.md says why each is here. -->
     <akka.version>2.8.5</akka.version>
     <config.version>1.4.10</config.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <jackson.version>2.23.0</jackson.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <jackson.version>2.23.1</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <kryo.version>5.7.1</kryo.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <logback.version>1.6.8</logback.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <micrometer-tracing.version>1.8.0</micrometer-tracing.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <micrometer-tracing.version>1.8.1</micrometer-tracing.version>
+    <netty.version>4.2.22.Final</netty.version>
     <!-- The one in Netty's BOM. -->
-    <netty-tcnative.version>2.0.85.Final</netty-tcnative.version>
+    <netty-tcnative.version>2.0.86.Final</netty-tcnative.version>
     <picocli.version>4.7.7</picocli.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <scala.version>2.13.18</scala.version>
-    <bucket4j.version>8.21.0</bucket4j.version>
+    <bucket4j.version>8.24.0</bucket4j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <boot3.version>3.5.16</boot3.version>
     <spring.version>6.2.19</spring.version>
-    <shedlock.version>7.7.0</shedlock.version>
+    <shedlock.version>7.12.0</shedlock.version>
     <spring-session.version>3.5.7</spring-session.version>
-    <boot4.version>4.2.0</boot4.version>
+    <boot4.version>4.2.1</boot4.version>
 
     <!-- What it is tested with. -->
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <json-schema-validator.version>1.5.9</json-schema-validator.version>
-    <junit.version>5.14.5</junit.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
+    <junit.version>6.1.3</junit.version>
     <swagger-parser.version>2.1.49</swagger-parser.version>
 
-    <!--
-      What it is checked with. Error Prone after 2.42 and google-java-format after 1.28 need JDK 21 to run; the profile
-      jdk-21 takes a google-java-format that runs there and formats alike.
-    -->
-    <checkstyle.version>12.3.1</checkstyle.version>
-    <errorprone.version>2.42.0</errorprone.version>
+    <!-- What it is checked with. -->
+    <checkstyle.version>14.6.0</checkstyle.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <forbiddenapis.version>3.11</forbiddenapis.version>
-    <google.java.format.version>1.28.0</google.java.format.version>
+    <google.java.format.version>2.0.0</google.java.format.version>
     <nullaway.version>0.14.4</nullaway.version>
 
     <!-- The modules that hold protocols turn this off: see tools/lint/forbidden-apis/protocols.txt. -->
@@ -154,9 +151,8 @@
     <!-- The stage "structure" of .ci/run looks for forbidden calls. -->
     <forbiddenapis.skip>true</forbiddenapis.skip>
 
-    <!-- What differs from one JDK to the next: the profiles below fill these in. -->
-    <javac.lint.newer/>
-    <test.jvm.newer/>
+    <!-- Netty and RocksDB use native code; Netty and Scala use sun.misc.Unsafe. -->
+    <test.jvm.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.access>
     <!--
       The optimizing compiler takes longer than it saves in a minute of tests; only long simulations need it. Maven itself
       does without it too (.mvn/jvm.config).
@@ -474,7 +470,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.53.0</version>
+        <version>2.54.0</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>
@@ -679,7 +675,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -752,7 +748,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>toolchain</id>
@@ -763,10 +759,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <banDuplicatePomDependencyVersions/>
@@ -804,7 +800,7 @@
         javac's own lint: every warning ends the build. Left out are
         processing    reports annotations that no processor claims, which is all of ours;
         serial        nothing here is sent by Java serialization; exceptions would all need an id;
-        this-escape   exists from JDK 21 on only, so half of us would not see it (profile jdk-21).
+        this-escape   protocols register their handlers in constructors, and are called only in later steps.
         What takes longer is in tools/lint/pom.xml.
       -->
       <plugin>
@@ -816,7 +812,7 @@
           <failOnWarning>true</failOnWarning>
           <proc>none</proc>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial${javac.lint.newer}</arg>
+            <arg>-Xlint:all,-processing,-serial,-this-escape</arg>
             <!-- By default, each place that concatenates strings generates classes at its first use. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
@@ -827,10 +823,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Verifying what javac wrote takes a sixth of the time of a short JVM. -->
-          <argLine>-Djava.util.concurrent.ForkJoinPool.common.parallelism=2 -Xms768m -Xmx3g -Xmn400m -XX:+UseSerialGC -XX:ReservedCodeCacheSize=160m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath=target ${test.jvm.compiler} ${test.jvm.system} ${test.jvm.newer}</argLine>
+          <argLine>-Djava.util.concurrent.ForkJoinPool.common.parallelism=2 -Xms768m -Xmx3g -Xmn400m -XX:+UseSerialGC -XX:ReservedCodeCacheSize=160m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath=target ${test.jvm.compiler} ${test.jvm.system} ${test.jvm.access}</argLine>
           <groups>${test.tags}</groups>
           <excludedGroups>${test.tags.excluded}</excludedGroups>
           <!-- The console gets the failures and one total for each module; the rest is in target/surefire-reports. -->
@@ -964,26 +960,6 @@
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
-    <!--
-      For a second JDK: what meets the platform, which is sockets, disks, keys, threads and child
-      processes. Protocols, simulations and most routes and commands are the same on each.
-    -->
-    <profile>
-      <id>another-jdk</id>
-      <properties>
-        <test.tags.excluded/>
-        <test.timeout>10 m</test.timeout>
-        <test.included>
-          io/kringle/transport/tcp/**, io/kringle/transport/identity/**, io/kringle/codec/**,
-          io/kringle/storage/**, io/kringle/auth/**, io/kringle/http/server/**, **/runtime/disk/**, **/runtime/net/**,
-          io/kringle/node/files/**, io/kringle/node/process/**, io/kringle/node/spi/**,
-          **/TlsHttpTest.java, **/RealRingTest.java, **/RecordsHttpTest.java, **/WatchHttpTest.java, **/GoldenBytesTest.java,
-          **/EmbeddedNodeTest.java, **/BlockingHandlersTest.java, **/KringleActorsTest.java, **/PublicRingTest.java,
-          io/kringle/cli/client/**, io/kringle/cli/security/**, io/kringle/cli/worker/**,
-          **/CommandsOnARealNodeTest.java, **/RingKeyCommandTest.java, **/LeaseRunTest.java, **/Utf8ArgumentsTest.java
-        </test.included>
-      </properties>
-    </profile>
     <!-- Static analysis of the sources, which takes minutes. -->
     <profile>
       <id>lint</id>
@@ -1029,7 +1005,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <configuration>
               <skipSource>${publish.skip}</skipSource>
             </configuration>
@@ -1096,26 +1072,6 @@
       <properties>
         <!-- Page faults are expensive in virtual machines. -->
         <test.jvm.system>-XX:+UseTransparentHugePages</test.jvm.system>
-      </properties>
-    </profile>
-    <profile>
-      <id>jdk-21</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <google.java.format.version>1.30.0</google.java.format.version>
-        <javac.lint.newer>,-this-escape</javac.lint.newer>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Netty, RocksDB and Scala reach for native code and sun.misc.Unsafe, which newer JDKs comment on. -->
-      <id>jdk-24</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <test.jvm.newer>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.newer>
       </properties>
     </profile>
   </profiles>

@@ -14,8 +14,14 @@ install() {
 need() { command -v "$1" >/dev/null || install "${@:2}"; }
 
 need_java() {
-  need javac openjdk-17-jdk-headless
-  need mvn maven
+  need javac openjdk-25-jdk-headless
+  # Linux distributions have an older Maven, so the wrapper stands in for it.
+  if [[ ! $(mvn --version 2>/dev/null) =~ Maven\ (3\.[1-9][0-9]|[4-9]) ]]; then
+    mkdir "$scratch/maven"
+    printf '#!/bin/sh\nexec "%s/mvnw" "$@"\n' "$PWD" >"$scratch/maven/mvn"
+    chmod +x "$scratch/maven/mvn"
+    PATH=$scratch/maven:$PATH
+  fi
   need python3 python3 # The tests of faults and upgrades are written in it.
 }
 

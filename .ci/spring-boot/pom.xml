@@ -3,7 +3,7 @@
   An application that embeds a node, and whose library versions Spring Boot's BOM overrides. It does not inherit from
   Kringle's pom. It aggregates Kringle's modules, so that Maven finds them without their being installed:
 
-    mvn -f .ci/spring-boot/pom.xml -pl . -am compile -Dspring-boot.version=4.2.0 -Dspring-boot.major=4
+    mvn -f .ci/spring-boot/pom.xml -pl . -am compile -Dspring-boot.version=4.2.1 -Dspring-boot.major=4
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -73,7 +73,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <configuration>
           <executable>${java.home}/bin/java</executable>
           <timeout>300000</timeout>

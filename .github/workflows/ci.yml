@@ -31,8 +31,12 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
 
       - uses: mamba-org/setup-micromamba@v2
 
@@ -64,7 +68,6 @@ jobs:
           - long-processes
           - jdk-tls
           - other-locale
-          - newer-jdk
           - spring-boot
           - browser
           - bench
@@ -92,13 +95,10 @@ jobs:
           # The upgrade test builds an earlier commit.
           fetch-depth: 0
 
-      # The last version becomes the default.
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: |
-            25
-            17
+          java-version: 25
           cache: maven
 
       - name: Install micromamba
@@ -109,7 +109,6 @@ jobs:
         env:
           STAGE: ${{ matrix.stage }}
         run: |
-          export JAVA_HOME_25="$JAVA_HOME_25_X64"
           if .ci/run --help | grep -q "^  $STAGE .*needs root"; then
             sudo -E env "PATH=$PATH" .ci/run "$STAGE"
           else

@@ -15,7 +15,7 @@
 
   <properties>
     <publish.skip>true</publish.skip>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -64,7 +64,7 @@
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
-      <version>0.8.6</version>
+      <version>0.8.7</version>
     </dependency>
     <dependency>
       <groupId>io.lettuce</groupId>
@@ -74,7 +74,7 @@
     <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
-      <version>2.26.4</version>
+      <version>2.27.0</version>
     </dependency>
     <dependency>
       <groupId>site.ycsb</groupId>

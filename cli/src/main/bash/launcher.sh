@@ -129,7 +129,7 @@ launch() {
     java=$JAVA_HOME/bin/java
     [[ -x $java ]] || fail "JAVA_HOME is $JAVA_HOME, which has no bin/java; correct or unset it"
   else
-    java=$(readlink -f "$(command -v java)") || fail 'no java on the PATH; install Java 17 or newer, or set JAVA_HOME'
+    java=$(readlink -f "$(command -v java)") || fail 'no java on the PATH; install Java 25 or newer, or set JAVA_HOME'
   fi
   # Reading the release file is quicker than asking java.
   release=0
@@ -137,14 +137,13 @@ launch() {
   if [[ -r ${java%/bin/java}/release ]]; then java_build=$(<"${java%/bin/java}/release"); fi
   if [[ $java_build =~ JAVA_VERSION=\"([0-9]+) ]]; then
     release=${BASH_REMATCH[1]}
-    ((release >= 17)) || fail "$java is older than Java 17; set JAVA_HOME to a newer Java"
+    ((release >= 25)) || fail "$java is older than Java 25; set JAVA_HOME to a newer Java"
   fi
 
   options=(
     -Djava.util.concurrent.ForkJoinPool.common.parallelism=2
     -XX:-UsePerfData
-    # Keys and messages are UTF-8 on their way out too. (The first two are what JDK 17 goes by.)
-    -Dsun.stdout.encoding=UTF-8 -Dsun.stderr.encoding=UTF-8
+    # Keys and messages are UTF-8 on their way out too.
     -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8
   )
   # Java reads the first two by itself. A default here would override them, or conflict with them.
@@ -167,7 +166,7 @@ launch() {
   class_options=(-cp "$class_path")
   if $is_current && archive_intact; then
     class_options=("@$classes.args")
-    # Keep JVM messages about the archive out of the output. JDK 25 logs errors even when it uses the archive.
+    # Keep JVM messages about the archive out of the output. The JVM logs errors even when it uses the archive.
     options+=(-XX:SharedArchiveFile="$classes" -Xlog:disable '-Xlog:all=error,cds*=off:stderr')
     # Relocating the archive costs more than reading it, and makes all its pages private to the process.
     options+=(-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
@@ -199,9 +198,8 @@ launch() {
     # One-shot commands must start fast.
     *) limit_heap 256 && options+=(-XX:TieredStopAtLevel=1) ;;
   esac
-  # Netty and RocksDB use native code; Netty and Scala use sun.misc.Unsafe. Newer JDKs require an opt-in.
-  if ((release >= 22)); then options+=(--enable-native-access=ALL-UNNAMED); fi
-  if ((release >= 23)); then options+=(--sun-misc-unsafe-memory-access=allow); fi
+  # Netty and RocksDB use native code; Netty and Scala use sun.misc.Unsafe.
+  options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 
   # Report which streams are terminals, since Java cannot test a single stream.
   if [[ -t 0 ]]; then options+=(-Dkringle.terminal.in=true); fi

@@ -33,11 +33,10 @@ import java.util.ServiceLoader;
  *
  * <p><b>Handlers</b> are application code that the node calls: services, subscribers, group
  * members, listeners, update functions and clock tasks. Handlers may block, because they run on
- * separate threads (virtual threads on JDK 21 and later). Each registration has its own concurrency
- * limit and gets threads up to that limit, so none can starve another. Calls to one subscriber or
- * listener are sequential and in order. Exceptions thrown by handlers are logged to {@code
- * io.kringle.handlers} at level WARN, with a rate limit; an exception thrown by an update function
- * goes to the caller instead.
+ * virtual threads. Each registration has its own concurrency limit and gets threads up to that
+ * limit, so none can starve another. Calls to one subscriber or listener are sequential and in
+ * order. Exceptions thrown by handlers are logged to {@code io.kringle.handlers} at level WARN,
+ * with a rate limit; an exception thrown by an update function goes to the caller instead.
  *
  * <p>Handlers registered through an {@code onLoop()} view run on the node's event loop. They avoid
  * a thread switch, but must not block. The log and {@link #health} name any handler that occupies
@@ -53,11 +52,10 @@ public interface Kringle extends AutoCloseable {
   static KringleBuilder builder() {
     return ServiceLoader.load(KringleBuilder.class, Kringle.class.getClassLoader())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "cannot start a node: add the dependency io.kringle:kringle-client for a"
-                        + " client, or io.kringle:kringle-node for a member"));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "cannot start a node: add the dependency io.kringle:kringle-client for a"
+                    + " client, or io.kringle:kringle-node for a member"));
   }
 
   /**

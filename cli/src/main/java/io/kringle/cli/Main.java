@@ -50,8 +50,7 @@ public final class Main {
 
   /**
    * Interrupts the selector threads of HTTP clients. An exiting JVM waits 300 ms for threads in
-   * native code, which would double the time of a short command, and a client cannot be closed
-   * before JDK 21.
+   * native code, which would double the time of a short command.
    */
   private static void stopHttpClients() {
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
@@ -126,9 +125,8 @@ public final class Main {
         .setErr(err)
         .setExecutionStrategy(Main::executeParsed)
         .setExecutionExceptionHandler((failure, line, parsed) -> report(failure, line.getErr()))
-        .setParameterExceptionHandler(
-            (error, args) ->
-                UsageErrors.report(error, oneLine(String.valueOf(error.getMessage()))));
+        .setParameterExceptionHandler((error, args) ->
+            UsageErrors.report(error, oneLine(String.valueOf(error.getMessage()))));
   }
 
   /** Adds the option itself: picocli's help mixin would shift the arguments of command methods. */

@@ -23,7 +23,7 @@ public final class TextInput {
 
   /** Returns the bytes after the mark. Waits for the first byte. */
   public static InputStream of(InputStream source) throws IOException {
-    // A BufferedInputStream would call available(), which fails for a named pipe on JDK 17.
+    // A BufferedInputStream would call available(), which a named pipe need not support.
     PushbackInputStream in = new PushbackInputStream(source, MAX_MARK_BYTES);
     if (skip(in, 0xFF, 0xFE) || skip(in, 0xFE, 0xFF)) {
       throw new CharConversionException(

@@ -67,10 +67,8 @@ final class BlockingHandlersTest {
     start(Kringle.builder().seeds(first.endpoint()));
     start(Kringle.builder().seeds(first.endpoint()));
     Await.await()
-        .until(
-            () ->
-                nodes.stream()
-                    .allMatch(node -> join(node.members().list(LONG)).reports().size() == 3));
+        .until(() ->
+            nodes.stream().allMatch(node -> join(node.members().list(LONG)).reports().size() == 3));
     return List.copyOf(nodes);
   }
 
@@ -114,15 +112,13 @@ final class BlockingHandlersTest {
 
   @Test
   void aServiceWhoseRequestsAllBlockStarvesNoOtherHandler() {
-    Kringle node =
-        start(Kringle.builder().set("handlers.threads", "4").set("handlers.virtual-threads", "4"));
+    Kringle node = start(Kringle.builder().set("handlers.threads", "4"));
     node.services()
         .service("slow")
-        .handle(
-            (request, context) -> {
-              block();
-              return request;
-            });
+        .handle((request, context) -> {
+          block();
+          return request;
+        });
     node.services().service("quick").handle((request, context) -> request);
     List<CompletionStage<byte[]>> slow = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
@@ -149,12 +145,11 @@ final class BlockingHandlersTest {
     for (Kringle node : ring) {
       node.services()
           .service("slow")
-          .handle(
-              (request, context) -> {
-                handled.incrementAndGet();
-                block();
-                return request;
-              });
+          .handle((request, context) -> {
+            handled.incrementAndGet();
+            block();
+            return request;
+          });
       node.services().service("quick").handle((request, context) -> request);
     }
     CompletionStage<byte[]> slow =
@@ -165,11 +160,10 @@ final class BlockingHandlersTest {
     // Longer than an owner that does not acknowledge is waited for, and than a try lasts.
     long since = System.nanoTime();
     Await.await()
-        .until(
-            () -> {
-              join(ring.get(0).services().askId(ring.get(1).id(), "quick", new byte[0], LONG));
-              return System.nanoTime() - since > Duration.ofSeconds(4).toNanos();
-            });
+        .until(() -> {
+          join(ring.get(0).services().askId(ring.get(1).id(), "quick", new byte[0], LONG));
+          return System.nanoTime() - since > Duration.ofSeconds(4).toNanos();
+        });
     assertThat(slow.toCompletableFuture()).isNotDone();
     assertThat(handled).hasValue(1);
     end.countDown();
@@ -364,11 +358,10 @@ final class BlockingHandlersTest {
     Kringle node = start(Kringle.builder());
     node.services()
         .service("store")
-        .handle(
-            (request, context) -> {
-              join(node.store().put("key", request));
-              return request;
-            });
+        .handle((request, context) -> {
+          join(node.store().put("key", request));
+          return request;
+        });
     assertThat(
             join(
                 node.services()
@@ -382,11 +375,10 @@ final class BlockingHandlersTest {
     Kringle node = start(Kringle.builder().set("handlers.requests", 4));
     node.services()
         .service("slow")
-        .handle(
-            (request, context) -> {
-              block();
-              return request;
-            });
+        .handle((request, context) -> {
+          block();
+          return request;
+        });
     List<CompletionStage<byte[]>> asked = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
       asked.add(node.services().service("slow").call("k", new byte[0], CallOptions.timeout(LONG)));
@@ -406,11 +398,10 @@ final class BlockingHandlersTest {
     Kringle node = start(Kringle.builder());
     node.services()
         .service("slow")
-        .handle(
-            (request, context) -> {
-              block();
-              return request;
-            });
+        .handle((request, context) -> {
+          block();
+          return request;
+        });
     CompletionStage<byte[]> asked =
         node.services().service("slow").call("k", new byte[0], CallOptions.timeout(LONG));
     await(begun);
@@ -425,19 +416,17 @@ final class BlockingHandlersTest {
     node.services()
         .onLoop()
         .service("slow")
-        .handle(
-            (request, context) -> {
-              block();
-              return request;
-            });
+        .handle((request, context) -> {
+          block();
+          return request;
+        });
     CompletionStage<byte[]> asked =
         node.services().service("slow").call("k", new byte[0], CallOptions.timeout(LONG));
     await(begun);
     Await.await()
-        .untilAsserted(
-            () ->
-                assertThat(join(node.health()).warnings())
-                    .anyMatch(warning -> warning.contains("service 'slow' on the loop")));
+        .untilAsserted(() ->
+            assertThat(join(node.health()).warnings())
+                .anyMatch(warning -> warning.contains("service 'slow' on the loop")));
     assertThat(end.getCount()).isEqualTo(1);
     end.countDown();
     join(asked);
@@ -451,11 +440,10 @@ final class BlockingHandlersTest {
     CompletableFuture<String> response = new CompletableFuture<>();
     KringleService<String, String> service =
         node.services().service("slow", String.class, String.class);
-    service.handleAsync(
-        (request, call) -> {
-          begun.countDown();
-          return response;
-        });
+    service.handleAsync((request, call) -> {
+      begun.countDown();
+      return response;
+    });
     KringleFuture<String> call = service.call("key", "request", CallOptions.timeout(LONG));
     begun.await();
 

@@ -41,7 +41,7 @@ class SuccessfulCallsTest {
       recording.dump(file);
     }
 
-    long self = Thread.currentThread().getId();
+    long self = Thread.currentThread().threadId();
     List<String> creators =
         RecordingFile.readAllEvents(file).stream()
             .filter(event -> event.getThread().getJavaThreadId() == self)

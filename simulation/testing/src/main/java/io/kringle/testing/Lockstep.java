@@ -138,7 +138,7 @@ final class Lockstep implements Waiter {
     Optional<Long> owner = StallDetector.lockOwner(call.thread());
     Optional<SimulatedCall> holder =
         suspended.stream()
-            .filter(other -> owner.equals(Optional.of(other.thread().getId())))
+            .filter(other -> owner.equals(Optional.of(other.thread().threadId())))
             .findAny();
     AssertionError error =
         new AssertionError(
@@ -168,7 +168,7 @@ final class Lockstep implements Waiter {
     Thread test = testThread;
     Thread.State state = test.getState();
     if ((state != Thread.State.BLOCKED && state != Thread.State.WAITING)
-        || !StallDetector.lockOwner(test).equals(Optional.of(call.thread().getId()))) {
+        || !StallDetector.lockOwner(test).equals(Optional.of(call.thread().threadId()))) {
       return false;
     }
     AssertionError error =

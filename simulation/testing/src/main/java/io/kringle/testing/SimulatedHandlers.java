@@ -87,7 +87,6 @@ final class SimulatedHandlers implements Handlers {
     return new HandlerQueue(handler, limit, () -> !interrupted);
   }
 
-  /** Returns the limit of JDK 17, so that a run is the same on every JDK. */
   @Override
   public int defaultConcurrency() {
     return config.handlers().threads();

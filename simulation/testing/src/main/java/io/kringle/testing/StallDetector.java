@@ -51,9 +51,10 @@ final class StallDetector {
   /** Returns how much of the last interval counts against the handler, in nanoseconds. */
   private long sample() {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    ThreadInfo info = threads.getThreadInfo(thread.getId());
+    ThreadInfo info = threads.getThreadInfo(thread.threadId());
     long before = cpuNanos;
-    cpuNanos = threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.getId()) : -1;
+    cpuNanos =
+        threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.threadId()) : -1;
     // Only a debugger suspends a thread in the JVM's sense.
     if (info.isSuspended() || thread.isWakingUp()) {
       return 0;
@@ -65,7 +66,8 @@ final class StallDetector {
 
   /** Returns the id of the thread that holds the lock on which a thread is blocked. */
   static Optional<Long> lockOwner(Thread blocked) {
-    return Optional.ofNullable(ManagementFactory.getThreadMXBean().getThreadInfo(blocked.getId()))
+    return Optional.ofNullable(
+            ManagementFactory.getThreadMXBean().getThreadInfo(blocked.threadId()))
         .map(ThreadInfo::getLockOwnerId);
   }
 }

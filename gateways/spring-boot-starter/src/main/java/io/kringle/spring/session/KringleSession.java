@@ -49,7 +49,7 @@ public final class KringleSession implements Session {
   private final SessionRecords records;
   private final AttributeCodec codec;
 
-  /** Guards all that follows. A monitor would pin a virtual thread while it waits for the store. */
+  /** Guards all that follows. */
   private final Lock lock = new ReentrantLock();
 
   /** The attributes that were read or changed; empty if removed or unreadable. */
@@ -97,13 +97,12 @@ public final class KringleSession implements Session {
   @Override
   public String changeSessionId() {
     String freshId = SessionRecords.newId();
-    write(
-        () -> {
-          String oldId = id;
-          Optional<String> principal = isNew ? Optional.empty() : records.move(oldId, freshId);
-          id = freshId;
-          principal.ifPresent(name -> records.reindex(name, oldId, freshId));
-        });
+    write(() -> {
+      String oldId = id;
+      Optional<String> principal = isNew ? Optional.empty() : records.move(oldId, freshId);
+      id = freshId;
+      principal.ifPresent(name -> records.reindex(name, oldId, freshId));
+    });
     return freshId;
   }
 
@@ -116,27 +115,25 @@ public final class KringleSession implements Session {
 
   @Override
   public Set<String> getAttributeNames() {
-    return locked(
-        () -> {
-          Set<String> names = new HashSet<>(state.attributes().keySet());
-          names.addAll(values.keySet());
-          names.removeIf(name -> value(name).isEmpty());
-          return names;
-        });
+    return locked(() -> {
+      Set<String> names = new HashSet<>(state.attributes().keySet());
+      names.addAll(values.keySet());
+      names.removeIf(name -> value(name).isEmpty());
+      return names;
+    });
   }
 
   @Override
   public void setAttribute(String name, @Nullable Object value) {
-    write(
-        () -> {
-          Optional<Object> held = values.put(name, Optional.ofNullable(value));
-          // Spring sets each session-scoped bean again after the response. Writing an unchanged
-          // one would undo what the user's next request has done.
-          if (value == null || held == null || held.orElse(null) != value) {
-            changedNames.add(name);
-          }
-          saveIfWritingThrough();
-        });
+    write(() -> {
+      Optional<Object> held = values.put(name, Optional.ofNullable(value));
+      // Spring sets each session-scoped bean again after the response. Writing an unchanged
+      // one would undo what the user's next request has done.
+      if (value == null || held == null || held.orElse(null) != value) {
+        changedNames.add(name);
+      }
+      saveIfWritingThrough();
+    });
   }
 
   @Override
@@ -166,17 +163,16 @@ public final class KringleSession implements Session {
   }
 
   private void touch(Instant time) {
-    write(
-        () -> {
-          boolean isUrgent = !isNew && written.expiresSoonAfter(time);
-          if (isUrgent) {
-            records.update(
-                id, new Changes(time, Optional.empty(), Map.of(), Optional.empty())::applyTo);
-            written = written.withTimes(time, written.timeout());
-          }
-          state = state.withTimes(time, state.timeout());
-          isAccessChanged = !isUrgent;
-        });
+    write(() -> {
+      boolean isUrgent = !isNew && written.expiresSoonAfter(time);
+      if (isUrgent) {
+        records.update(
+            id, new Changes(time, Optional.empty(), Map.of(), Optional.empty())::applyTo);
+        written = written.withTimes(time, written.timeout());
+      }
+      state = state.withTimes(time, state.timeout());
+      isAccessChanged = !isUrgent;
+    });
   }
 
   @Override
@@ -186,12 +182,11 @@ public final class KringleSession implements Session {
 
   @Override
   public void setMaxInactiveInterval(Duration timeout) {
-    write(
-        () -> {
-          state = state.withTimes(state.accessed(), timeout);
-          isTimeoutChanged = true;
-          saveIfWritingThrough();
-        });
+    write(() -> {
+      state = state.withTimes(state.accessed(), timeout);
+      isTimeoutChanged = true;
+      saveIfWritingThrough();
+    });
   }
 
   @Override
@@ -220,30 +215,28 @@ public final class KringleSession implements Session {
 
   /** Never creates the session, because the request may have invalidated it. */
   void saveIfWritingThrough() {
-    write(
-        () -> {
-          if (writesThrough && !isNew) {
-            save();
-          }
-        });
+    write(() -> {
+      if (writesThrough && !isNew) {
+        save();
+      }
+    });
   }
 
   /** Returns whether this save has created the session. */
   boolean save() {
-    return locked(
-        () -> {
-          try {
-            return writeChanges();
-          } catch (IllegalArgumentException invalid) {
-            discardAttributeChanges();
-            throw invalid;
-          } catch (KringleException failure) {
-            if (failure.kind() == KringleException.Kind.TOO_LARGE) {
-              discardAttributeChanges();
-            }
-            throw failure;
-          }
-        });
+    return locked(() -> {
+      try {
+        return writeChanges();
+      } catch (IllegalArgumentException invalid) {
+        discardAttributeChanges();
+        throw invalid;
+      } catch (KringleException failure) {
+        if (failure.kind() == KringleException.Kind.TOO_LARGE) {
+          discardAttributeChanges();
+        }
+        throw failure;
+      }
+    });
   }
 
   /** Lets later saves succeed, such as that for the error page. */
@@ -283,18 +276,16 @@ public final class KringleSession implements Session {
 
   private Map<String, Optional<byte[]>> changedAttributes() {
     Map<String, Optional<byte[]>> changed = new HashMap<>();
-    values.forEach(
-        (name, value) -> {
-          if (!name.startsWith(DESTRUCTION_CALLBACK)
-              && (changedNames.contains(name)
-                  || value
-                      .filter(
-                          held ->
-                              !Arrays.equals(AttributeCodec.snapshot(held), snapshots.get(name)))
-                      .isPresent())) {
-            changed.put(name, value.map(held -> codec.encode(name, held)));
-          }
-        });
+    values.forEach((name, value) -> {
+      if (!name.startsWith(DESTRUCTION_CALLBACK)
+          && (changedNames.contains(name)
+              || value
+                  .filter(
+                      held -> !Arrays.equals(AttributeCodec.snapshot(held), snapshots.get(name)))
+                  .isPresent())) {
+        changed.put(name, value.map(held -> codec.encode(name, held)));
+      }
+    });
     return changed;
   }
 

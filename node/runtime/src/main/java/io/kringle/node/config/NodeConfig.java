@@ -188,11 +188,10 @@ public record NodeConfig(
     return parse("store.engine: %2$s", storage.engine().orElse(fallback), StorageProvider::named);
   }
 
-  /** The maximum concurrency of a handler that states none, without and with virtual threads. */
-  public record HandlerLimits(int threads, int virtualThreads) {
+  /** The maximum concurrency of a handler that states none. */
+  public record HandlerLimits(int threads) {
     public HandlerLimits {
       SettingRules.requirePositive("threads", threads);
-      SettingRules.requirePositive("virtual-threads", virtualThreads);
     }
   }
 
@@ -297,11 +296,9 @@ public record NodeConfig(
   private static void requireReachable(String key, Endpoint endpoint) {
     endpoint
         .unreachableReason()
-        .ifPresent(
-            reason -> {
-              throw new IllegalArgumentException(
-                  "kringle." + key + " has " + endpoint + ": " + reason);
-            });
+        .ifPresent(reason -> {
+          throw new IllegalArgumentException("kringle." + key + " has " + endpoint + ": " + reason);
+        });
   }
 
   private static void requireTime(String key, Duration value) {

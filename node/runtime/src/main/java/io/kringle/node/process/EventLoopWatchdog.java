@@ -134,7 +134,7 @@ final class EventLoopWatchdog {
     boolean isKnown = threads.isThreadCpuTimeSupported() && threads.isThreadCpuTimeEnabled();
     return new EventLoopWatchdog(
         System::nanoTime,
-        thread -> isKnown ? threads.getThreadCpuTime(thread.getId()) : -1,
+        thread -> isKnown ? threads.getThreadCpuTime(thread.threadId()) : -1,
         EventLog.TO_SLF4J);
   }
 
@@ -295,10 +295,9 @@ final class EventLoopWatchdog {
         .filter(frame -> !frame.getClassName().startsWith("io.kringle."))
         .findFirst()
         .or(() -> frames.stream().findFirst())
-        .map(
-            frame ->
-                "%s.%s:%d"
-                    .formatted(frame.getClassName(), frame.getMethodName(), frame.getLineNumber()));
+        .map(frame ->
+            "%s.%s:%d"
+                .formatted(frame.getClassName(), frame.getMethodName(), frame.getLineNumber()));
   }
 
   private static long millis(long nanos) {

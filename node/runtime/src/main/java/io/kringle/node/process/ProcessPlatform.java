@@ -70,13 +70,9 @@ final class ProcessPlatform implements Platform {
   ProcessPlatform(NodeConfig config, Optional<Executor> application) {
     this.config = config;
     lifecycle = new LifecycleLog(config);
-    int max =
-        HandlerThreads.areVirtual()
-            ? config.handlers().virtualThreads()
-            : config.handlers().threads();
     Handlers onLoop = new InlineHandlers(this::runOnLoop, failures);
     callbacks = new CallbackThreads(application, threads, onLoop, runtime.watch()::callback);
-    pool = new HandlerPool(max, threads, new LoopAlarm(), onLoop);
+    pool = new HandlerPool(config.handlers().threads(), threads, new LoopAlarm(), onLoop);
     clock = new LoopClock(pool.concurrent("a task scheduled on KringleClock", 1));
     instances = new ProcessNodeFactory(config, runtime);
     runtime.repeatOffLoop(STALL_LOG_INTERVAL, this::logStalledDisk);
@@ -199,13 +195,12 @@ final class ProcessPlatform implements Platform {
             .thenApply(this::explainSilence);
     return ofTheLayers
         .applyToEither(stuck, health -> health)
-        .thenApply(
-            health -> {
-              HealthReport report = new HealthReport();
-              instances.health(report);
-              runtime.health(report);
-              return HealthCheck.with(health, report);
-            });
+        .thenApply(health -> {
+          HealthReport report = new HealthReport();
+          instances.health(report);
+          runtime.health(report);
+          return HealthCheck.with(health, report);
+        });
   }
 
   /** Names the disk if it is the reason why the node does not respond. */

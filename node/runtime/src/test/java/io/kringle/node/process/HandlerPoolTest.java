@@ -55,14 +55,13 @@ final class HandlerPoolTest {
     AtomicInteger max = new AtomicInteger();
     Executor lane = pool.concurrent("a handler");
     for (int i = 0; i < 20; i++) {
-      lane.execute(
-          () -> {
-            max.accumulateAndGet(running.incrementAndGet(), Math::max);
-            begun.countDown();
-            await(end);
-            running.decrementAndGet();
-            all.countDown();
-          });
+      lane.execute(() -> {
+        max.accumulateAndGet(running.incrementAndGet(), Math::max);
+        begun.countDown();
+        await(end);
+        running.decrementAndGet();
+        all.countDown();
+      });
     }
     await(begun);
     end.countDown();
@@ -88,13 +87,12 @@ final class HandlerPoolTest {
         int lane = i;
         lanes
             .get(i)
-            .execute(
-                () -> {
-                  together.addAndGet(inside[lane].getAndIncrement());
-                  seen.get(lane).add(one);
-                  inside[lane].decrementAndGet();
-                  all.countDown();
-                });
+            .execute(() -> {
+              together.addAndGet(inside[lane].getAndIncrement());
+              seen.get(lane).add(one);
+              inside[lane].decrementAndGet();
+              all.countDown();
+            });
       }
     }
     await(all);
@@ -126,10 +124,9 @@ final class HandlerPoolTest {
     HandlerPool pool = pool(1);
     CountDownLatch after = new CountDownLatch(2);
     Executor lane = pool.inOrder("lane");
-    lane.execute(
-        () -> {
-          throw new AssertionError("thrown for a test");
-        });
+    lane.execute(() -> {
+      throw new AssertionError("thrown for a test");
+    });
     lane.execute(after::countDown);
     pool.run(
         "a call",
@@ -189,11 +186,10 @@ final class HandlerPoolTest {
     AtomicInteger handled = new AtomicInteger();
     Executor blocking = pool.concurrent("a service that blocks");
     for (int i = 0; i < 100; i++) {
-      blocking.execute(
-          () -> {
-            await(end);
-            handled.incrementAndGet();
-          });
+      blocking.execute(() -> {
+        await(end);
+        handled.incrementAndGet();
+      });
     }
     CountDownLatch others = new CountDownLatch(20);
     Executor quick = pool.concurrent("a quick service");
@@ -211,15 +207,14 @@ final class HandlerPoolTest {
     CountDownLatch begun = new CountDownLatch(1);
     AtomicInteger later = new AtomicInteger();
     Executor lane = pool.concurrent("a handler");
-    lane.execute(
-        () -> {
-          begun.countDown();
-          try {
-            new CountDownLatch(1).await();
-          } catch (InterruptedException expected) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    lane.execute(() -> {
+      begun.countDown();
+      try {
+        new CountDownLatch(1).await();
+      } catch (InterruptedException expected) {
+        Thread.currentThread().interrupt();
+      }
+    });
     IntStream.range(0, 10).forEach(i -> lane.execute(later::incrementAndGet));
     await(begun);
     join(pool.quiesce(Duration.ofMillis(10)));
@@ -239,11 +234,10 @@ final class HandlerPoolTest {
     for (int registration = 0; registration < 5; registration++) {
       Executor lane = pool.concurrent("a handler", 30);
       for (int i = 0; i < 30; i++) {
-        lane.execute(
-            () -> {
-              begun.countDown();
-              await(end);
-            });
+        lane.execute(() -> {
+          begun.countDown();
+          await(end);
+        });
       }
     }
 
@@ -252,8 +246,11 @@ final class HandlerPoolTest {
   }
 
   @Test
-  void threadsAreVirtualWhereTheJvmHasThem() {
-    assertThat(HandlerThreads.areVirtual()).isEqualTo(Runtime.version().feature() >= 21);
+  void handlersRunOnVirtualThreads() {
+    CompletableFuture<Thread> thread =
+        CompletableFuture.supplyAsync(Thread::currentThread, pool(1).concurrent("a handler", 1));
+
+    assertThat(Await.join(thread).isVirtual()).isTrue();
   }
 
   @Test

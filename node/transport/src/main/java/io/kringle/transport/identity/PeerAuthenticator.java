@@ -71,22 +71,9 @@ public final class PeerAuthenticator {
    * @param clock decides which certificates are valid
    */
   public PeerAuthenticator(Mode mode, Supplier<Credentials> source, InstantSource clock) {
-    if (mode != Mode.OPEN) {
-      requireSoundEcdsa(Runtime.version());
-    }
     this.mode = mode;
     this.source = source;
     this.clock = clock;
-  }
-
-  /** These releases accept a signature of zeros for every key (CVE-2022-21449). */
-  static void requireSoundEcdsa(Runtime.Version java) {
-    if ((java.feature() == 17 && java.update() < 3)
-        || (java.feature() == 18 && java.update() < 1)) {
-      throw new IllegalStateException(
-          "Java %s accepts forged certificates (CVE-2022-21449): use its latest update"
-              .formatted(java));
-    }
   }
 
   public Mode mode() {
@@ -180,10 +167,9 @@ public final class PeerAuthenticator {
     return clock.instant().isAfter(proof.until())
         || proof
             .issuer()
-            .filter(
-                issuer ->
-                    !credentials().issuers().contains(issuer)
-                        || revocations.isRevoked(proof.key(), issuer))
+            .filter(issuer ->
+                !credentials().issuers().contains(issuer)
+                    || revocations.isRevoked(proof.key(), issuer))
             .isPresent();
   }
 
@@ -221,10 +207,9 @@ public final class PeerAuthenticator {
             .issuer()
             .filter(issuer -> !renewed.issuers().contains(issuer))
             .map(Certificates::subject)
-            .map(
-                name ->
-                    "the node would no longer trust '%s', which its peers may still use: keep that certificate among the trusted ones%s"
-                        .formatted(name, restart))
+            .map(name ->
+                "the node would no longer trust '%s', which its peers may still use: keep that certificate among the trusted ones%s"
+                    .formatted(name, restart))
         : Optional.empty();
   }
 

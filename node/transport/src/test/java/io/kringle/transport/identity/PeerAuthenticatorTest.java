@@ -13,7 +13,6 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -126,16 +125,5 @@ class PeerAuthenticatorTest {
 
     assertThat(node.provesOwn(moved)).isTrue();
     assertThat(node.provesOwn(moved.next())).isFalse();
-  }
-
-  @Test
-  void refusesAJavaReleaseThatAcceptsForgedSignatures() {
-    for (String broken : List.of("17", "17.0.2", "18")) {
-      assertThatThrownBy(() -> PeerAuthenticator.requireSoundEcdsa(Runtime.Version.parse(broken)))
-          .hasMessageContaining("CVE-2022-21449");
-    }
-    for (String sound : List.of("17.0.3", "18.0.1", "21")) {
-      PeerAuthenticator.requireSoundEcdsa(Runtime.Version.parse(sound));
-    }
   }
 }
