@@ -71,14 +71,13 @@ public record CallOptions(
   public static CallOptions timeout(String timeout) {
     return timeout(
         DurationText.parse(timeout)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "timeout must be a duration "
-                            + DurationText.EXAMPLES
-                            + ", not '"
-                            + timeout
-                            + "'")));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "timeout must be a duration "
+                        + DurationText.EXAMPLES
+                        + ", not '"
+                        + timeout
+                        + "'")));
   }
 
   /** Returns a copy with the given headers. */

@@ -100,14 +100,13 @@ public final class Headers {
     SortedMap<String, String> valid = new TreeMap<>();
     lines
         .lines()
-        .forEach(
-            line -> {
-              int split = line.indexOf('=');
-              if (split < 0) {
-                throw new IllegalArgumentException("a header must have the form name=value");
-              }
-              addNew(valid, line.substring(0, split), line.substring(split + 1));
-            });
+        .forEach(line -> {
+          int split = line.indexOf('=');
+          if (split < 0) {
+            throw new IllegalArgumentException("a header must have the form name=value");
+          }
+          addNew(valid, line.substring(0, split), line.substring(split + 1));
+        });
     return ofValid(valid);
   }
 
@@ -138,12 +137,11 @@ public final class Headers {
     }
     return isSpan(name)
         ? span(value)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "the header '"
-                            + name
-                            + "' must have the form 00-TRACE-SPAN-FLAGS of W3C Trace Context"))
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "the header '"
+                        + name
+                        + "' must have the form 00-TRACE-SPAN-FLAGS of W3C Trace Context"))
         : value;
   }
 

@@ -108,12 +108,11 @@ final class RingDiagnosis {
     Map<String, Map<String, List<String>>> nodesByValue = new TreeMap<>();
     for (NodeInfo node : ring.reports().stream().filter(each -> !each.isClient()).toList()) {
       node.settings()
-          .forEach(
-              (name, value) ->
-                  nodesByValue
-                      .computeIfAbsent(name, first -> new TreeMap<>())
-                      .computeIfAbsent(value, first -> new ArrayList<>())
-                      .add(node.member().name()));
+          .forEach((name, value) ->
+              nodesByValue
+                  .computeIfAbsent(name, first -> new TreeMap<>())
+                  .computeIfAbsent(value, first -> new ArrayList<>())
+                  .add(node.member().name()));
     }
     return nodesByValue.entrySet().stream()
         .filter(setting -> setting.getValue().size() > 1)
@@ -124,9 +123,8 @@ final class RingDiagnosis {
     String values =
         nodesByValue.entrySet().stream()
             .limit(MAX_NAMES)
-            .map(
-                each ->
-                    each.getKey() + " on " + abbreviate(each.getValue().stream().sorted().toList()))
+            .map(each ->
+                each.getKey() + " on " + abbreviate(each.getValue().stream().sorted().toList()))
             .collect(Collectors.joining("; "));
     return Finding.SETTINGS_DIFFER.tag(
         "kringle.%s must be the same on all members, but is %s: correct it, and restart one node at a time"

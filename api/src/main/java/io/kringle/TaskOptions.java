@@ -133,10 +133,9 @@ public record TaskOptions(
 
   private static Duration time(String text) {
     return DurationText.parse(text)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "expected a duration " + DurationText.EXAMPLES + ", not '" + text + "'"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "expected a duration " + DurationText.EXAMPLES + ", not '" + text + "'"));
   }
 
   /** Returns a copy with the given delay, replacing any start time. */

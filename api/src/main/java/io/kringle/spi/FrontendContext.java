@@ -49,12 +49,11 @@ public final class FrontendContext {
         .filter(type::isInstance)
         .map(type::cast)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "no installed front end (such as the HTTP gateway) declares settings of the"
-                        + " type "
-                        + type.getName()));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "no installed front end (such as the HTTP gateway) declares settings of the"
+                    + " type "
+                    + type.getName()));
   }
 
   /**

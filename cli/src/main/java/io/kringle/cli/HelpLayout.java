@@ -34,13 +34,12 @@ final class HelpLayout {
     for (Commands.Group group : Commands.GROUPS) {
       text.append('\n').append(group.heading()).append(":\n");
       help.subcommands()
-          .forEach(
-              (name, command) -> {
-                if (group.commands().stream().anyMatch(each -> Commands.isNamed(each, name))) {
-                  String summary = command.commandSpec().usageMessage().description()[0];
-                  text.append("  %-11s %s".formatted(name, summary)).append('\n');
-                }
-              });
+          .forEach((name, command) -> {
+            if (group.commands().stream().anyMatch(each -> Commands.isNamed(each, name))) {
+              String summary = command.commandSpec().usageMessage().description()[0];
+              text.append("  %-11s %s".formatted(name, summary)).append('\n');
+            }
+          });
     }
     return text.toString();
   }

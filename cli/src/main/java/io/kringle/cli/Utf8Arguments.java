@@ -63,10 +63,9 @@ final class Utf8Arguments {
 
   private static String decodeStrictly(byte[] word, int number) {
     return Utf8.decode(word)
-        .orElseThrow(
-            () ->
-                CommandFailure.usage(
-                    "argument " + number + " is not UTF-8: '" + TerminalEscapes.bytes(word) + "'"));
+        .orElseThrow(() ->
+            CommandFailure.usage(
+                "argument " + number + " is not UTF-8: '" + TerminalEscapes.bytes(word) + "'"));
   }
 
   /** Returns the arguments, which follow the JVM options. */

@@ -126,18 +126,17 @@ final class BackupCommandTest {
     try (Kringle node = start()) {
       node.store().put("account", "old").await();
       run(Exit.DONE, node, "backup", file);
-      values.forEach(
-          (option, value) -> {
-            node.store().put("account", "new").await();
-            run(Exit.USAGE, node, "restore", file, option, value);
-            assertThat(err.toString()).contains("--accept-data-loss");
-            assertThat(answering("", () -> run(Exit.USAGE, node, "restore", file, option, value)))
-                .contains("split transactions", "entities", "[y/N]");
-            assertThat(node.store().get("account").await().text()).contains("new");
+      values.forEach((option, value) -> {
+        node.store().put("account", "new").await();
+        run(Exit.USAGE, node, "restore", file, option, value);
+        assertThat(err.toString()).contains("--accept-data-loss");
+        assertThat(answering("", () -> run(Exit.USAGE, node, "restore", file, option, value)))
+            .contains("split transactions", "entities", "[y/N]");
+        assertThat(node.store().get("account").await().text()).contains("new");
 
-            answering("yes", () -> run(Exit.DONE, node, "restore", file, option, value));
-            assertThat(node.store().get("account").await().text()).contains("old");
-          });
+        answering("yes", () -> run(Exit.DONE, node, "restore", file, option, value));
+        assertThat(node.store().get("account").await().text()).contains("old");
+      });
     }
   }
 

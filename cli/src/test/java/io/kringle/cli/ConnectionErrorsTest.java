@@ -78,11 +78,10 @@ class ConnectionErrorsTest {
   }
 
   private String answering(String response) throws IOException {
-    return server(
-        socket -> {
-          socket.getOutputStream().write(response.getBytes(US_ASCII));
-          socket.getInputStream().transferTo(OutputStream.nullOutputStream());
-        });
+    return server(socket -> {
+      socket.getOutputStream().write(response.getBytes(US_ASCII));
+      socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+    });
   }
 
   private Kringle node(RingKey issuer, Duration age, String host) {

@@ -68,36 +68,33 @@ class HeadersAndFailuresCommandTest {
         .await();
     node.tasks()
         .queue("mails", byte[].class)
-        .work(
-            task -> {
-              throw new NonRetryableException("no mailbox");
-            });
+        .work(task -> {
+          throw new NonRetryableException("no mailbox");
+        });
     run(Exit.DONE, "publish orders hello" + HEADER);
     String id = run(Exit.DONE, "task add mails hello" + HEADER).strip();
     String worker = "worker: node " + node.id().substring(0, 8);
 
     Await.await()
-        .untilAsserted(
-            () ->
-                assertThat(run(Exit.DONE, "topic dead-letters orders billing"))
-                    .startsWith("1\thello\n")
-                    .contains(
-                        "published: 20",
-                        "failed: 20",
-                        worker,
-                        "IllegalStateException: no account",
-                        "header: tenant=a,b+c%d"));
+        .untilAsserted(() ->
+            assertThat(run(Exit.DONE, "topic dead-letters orders billing"))
+                .startsWith("1\thello\n")
+                .contains(
+                    "published: 20",
+                    "failed: 20",
+                    worker,
+                    "IllegalStateException: no account",
+                    "header: tenant=a,b+c%d"));
     Await.await()
-        .untilAsserted(
-            () ->
-                assertThat(run(Exit.DONE, "task show mails " + id))
-                    .contains(
-                        "dead",
-                        "enqueued: 20",
-                        "ended: 20",
-                        worker,
-                        "reason: no mailbox",
-                        "header: tenant=a,b+c%d"));
+        .untilAsserted(() ->
+            assertThat(run(Exit.DONE, "task show mails " + id))
+                .contains(
+                    "dead",
+                    "enqueued: 20",
+                    "ended: 20",
+                    worker,
+                    "reason: no mailbox",
+                    "header: tenant=a,b+c%d"));
     assertThat(run(Exit.DONE, "topic describe orders"))
         .containsPattern("DEAD LETTERS\nbilling .* 1\n");
   }
@@ -132,11 +129,10 @@ class HeadersAndFailuresCommandTest {
   void aSlowCallIsListed() {
     node.services()
         .service("quotes", byte[].class, byte[].class)
-        .handle(
-            request -> {
-              node.clock().sleep(Duration.ofMillis(50));
-              return request;
-            });
+        .handle(request -> {
+          node.clock().sleep(Duration.ofMillis(50));
+          return request;
+        });
     run(Exit.DONE, "call quotes ann 1");
 
     assertThat(run(Exit.DONE, "slow"))

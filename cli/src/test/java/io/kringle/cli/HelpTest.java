@@ -46,12 +46,10 @@ class HelpTest {
       assertThat(examples(command))
           .as("the examples of '%s' in examples.txt", name)
           .isNotEmpty()
-          .allSatisfy(
-              example -> {
-                assertThat(example).startsWith(name);
-                assertThatCode(() -> kringle.parseArgs(arguments(example)))
-                    .doesNotThrowAnyException();
-              });
+          .allSatisfy(example -> {
+            assertThat(example).startsWith(name);
+            assertThatCode(() -> kringle.parseArgs(arguments(example))).doesNotThrowAnyException();
+          });
     }
   }
 

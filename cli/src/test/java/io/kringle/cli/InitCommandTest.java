@@ -99,11 +99,10 @@ class InitCommandTest {
     try (Stream<Path> all = Files.walk(file(""))) {
       assertThat(all.toList())
           .contains(file("a/node.key"), file("admin.token"), file("client/client.token"))
-          .allSatisfy(
-              path ->
-                  assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
-                      .as("%s", path)
-                      .endsWith("------"));
+          .allSatisfy(path ->
+              assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+                  .as("%s", path)
+                  .endsWith("------"));
     }
   }
 
@@ -219,9 +218,8 @@ class InitCommandTest {
     String seed = startRingOfOne().endpoint();
 
     for (String mode : List.of("", "require")) {
-      assertThatThrownBy(
-              () ->
-                  Kringle.builder().client().seeds(seed).set("security.mode", mode).startAndWait())
+      assertThatThrownBy(() ->
+              Kringle.builder().client().seeds(seed).set("security.mode", mode).startAndWait())
           .hasMessageContaining("access token");
     }
   }

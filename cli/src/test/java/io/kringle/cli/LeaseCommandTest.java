@@ -107,13 +107,12 @@ class LeaseCommandTest {
     node.singletons().run("trainer", 1, options.withTag("gpu"), slot -> () -> {});
 
     Await.await()
-        .untilAsserted(
-            () ->
-                assertThat(output("singleton list"))
-                    .matches(
-                        "poller #0: held by "
-                            + node.members().self().name()
-                            + ", token \\d+, age 0:\\d\\d:\\d\\d, ttl 1h\\R"
-                            + "trainer #0: no instance, 0 nodes ready\\R"));
+        .untilAsserted(() ->
+            assertThat(output("singleton list"))
+                .matches(
+                    "poller #0: held by "
+                        + node.members().self().name()
+                        + ", token \\d+, age 0:\\d\\d:\\d\\d, ttl 1h\\R"
+                        + "trainer #0: no instance, 0 nodes ready\\R"));
   }
 }

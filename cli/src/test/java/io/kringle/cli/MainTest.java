@@ -37,14 +37,13 @@ class MainTest {
   void loadsOnlyTheNamedSubcommand() {
     line()
         .getSubcommands()
-        .forEach(
-            (name, command) -> {
-              boolean tellsOfOthers = List.of("help", "completion").contains(name);
-              Object declaration = command.getCommandSpec().userObject();
-              assertThat(Commands.neededBy(name, "ring"))
-                  .hasSize(tellsOfOthers ? Commands.ALL.size() : 1)
-                  .contains(declaration instanceof Method ? declaration : declaration.getClass());
-            });
+        .forEach((name, command) -> {
+          boolean tellsOfOthers = List.of("help", "completion").contains(name);
+          Object declaration = command.getCommandSpec().userObject();
+          assertThat(Commands.neededBy(name, "ring"))
+              .hasSize(tellsOfOthers ? Commands.ALL.size() : 1)
+              .contains(declaration instanceof Method ? declaration : declaration.getClass());
+        });
     assertThat(Commands.neededBy()).isEqualTo(Commands.ALL);
     assertThat(Commands.neededBy("--help")).isEqualTo(Commands.ALL);
   }

@@ -188,10 +188,9 @@ class OperatingANodeTest {
   void topicsAreListedDescribedAndDeleted() {
     atNode("publish news hello");
     Await.await()
-        .untilAsserted(
-            () ->
-                assertThat(atNode("topic list --prefix n").out())
-                    .containsPattern("\nnews +1 +5 B +0 +0 +0 +0"));
+        .untilAsserted(() ->
+            assertThat(atNode("topic list --prefix n").out())
+                .containsPattern("\nnews +1 +5 B +0 +0 +0 +0"));
     assertThat(atNode("topic list --prefix n --json").out())
         .startsWith("{\"topics\":[{\"name\":\"news\"");
     assertThat(atNode("topic describe news").out()).contains("messages: 1, 5 B, numbers 1 to 1");
@@ -219,13 +218,12 @@ class OperatingANodeTest {
       assertThat(member).isNotNull();
       client().post("/v1/topics/orders").body("x").send();
       Await.await()
-          .untilAsserted(
-              () -> {
-                String metrics = client().get("/metrics").send().text();
-                assertThat(metrics.lines().map(line -> line.split("[ {]", 2)[0]).distinct())
-                    .containsAll(used);
-                assertThat(metrics).containsPattern("kringle_storage_fsync_seconds_count [1-9]");
-              });
+          .untilAsserted(() -> {
+            String metrics = client().get("/metrics").send().text();
+            assertThat(metrics.lines().map(line -> line.split("[ {]", 2)[0]).distinct())
+                .containsAll(used);
+            assertThat(metrics).containsPattern("kringle_storage_fsync_seconds_count [1-9]");
+          });
     }
   }
 

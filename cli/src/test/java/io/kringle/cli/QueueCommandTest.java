@@ -89,10 +89,9 @@ class QueueCommandTest {
     try (Registration work = queue.work(task -> {})) {
       output("queue", "resume", "waiting");
       Await.await()
-          .untilAsserted(
-              () ->
-                  assertThat(output("queue", "list"))
-                      .contains("waiting: 1 waiting, 0 running, 0 dead, 1 node; no task is due"));
+          .untilAsserted(() ->
+              assertThat(output("queue", "list"))
+                  .contains("waiting: 1 waiting, 0 running, 0 dead, 1 node; no task is due"));
       assertThat(work).isNotNull();
     }
     assertThat(output("task", "list", "waiting", "--state", "ended")).contains(" done, attempt 1");
@@ -104,10 +103,9 @@ class QueueCommandTest {
     Registration work =
         node.tasks()
             .queue("failing", byte[].class)
-            .work(
-                task -> {
-                  throw new IllegalStateException("broken");
-                });
+            .work(task -> {
+              throw new IllegalStateException("broken");
+            });
     String line = "queue 'failing' has dead tasks";
     Await.await().untilAsserted(() -> assertThat(probe("/healthz")).contains(line));
     work.close();
@@ -199,10 +197,9 @@ class QueueCommandTest {
     String binary =
         Await.join(queue.enqueue(new byte[] {-1}, TaskOptions.DEFAULT.maxAttempts(1))).id();
     Registration work =
-        queue.work(
-            task -> {
-              throw new IllegalStateException("no paper");
-            });
+        queue.work(task -> {
+          throw new IllegalStateException("no paper");
+        });
     Await.await().until(() -> Await.join(queue.status()).dead() == 2);
 
     assertThat(output("task", "show", "dying", text)).contains("no paper", "body: to ann\\n");

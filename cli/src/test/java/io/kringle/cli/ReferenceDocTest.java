@@ -67,14 +67,12 @@ class ReferenceDocTest {
 
   private static List<String> table(Map<String, CommandLine> simulations) {
     Map<String, List<String>> takenBy = new LinkedHashMap<>();
-    simulations.forEach(
-        (name, command) ->
-            options(command)
-                .forEach(
-                    option ->
-                        takenBy
-                            .computeIfAbsent(row(option), row -> new ArrayList<>())
-                            .add("`" + name + "`")));
+    simulations.forEach((name, command) ->
+        options(command)
+            .forEach(option ->
+                takenBy
+                    .computeIfAbsent(row(option), row -> new ArrayList<>())
+                    .add("`" + name + "`")));
     List<String> rows = new ArrayList<>(List.of("| option | of | does |", "|---|---|---|"));
     takenBy.forEach((row, names) -> rows.add(row.formatted(String.join(", ", names))));
     return rows;
@@ -98,16 +96,14 @@ class ReferenceDocTest {
     List<String> missing = new ArrayList<>();
     kringle()
         .getSubcommands()
-        .forEach(
-            (command, line) -> {
-              String section = section(sections, command);
-              below(command, line)
-                  .forEach(
-                      (name, options) ->
-                          options.stream()
-                              .filter(option -> !isIn(section, option))
-                              .forEach(option -> missing.add(name + " " + option.longestName())));
-            });
+        .forEach((command, line) -> {
+          String section = section(sections, command);
+          below(command, line)
+              .forEach((name, options) ->
+                  options.stream()
+                      .filter(option -> !isIn(section, option))
+                      .forEach(option -> missing.add(name + " " + option.longestName())));
+        });
     assertThat(missing).isEmpty();
   }
 

@@ -291,20 +291,19 @@ class RingKeyCommandTest {
     List<CompletableFuture<Integer>> runs =
         Stream.generate(() -> SigningKey.create().publicText())
             .limit(7)
-            .map(
-                node ->
-                    CompletableFuture.supplyAsync(
-                        () ->
-                            run(
-                                "ring-key",
-                                "admit",
-                                "--key",
-                                key(),
-                                "--node",
-                                node,
-                                "--members",
-                                members.toString()),
-                        task -> new Thread(task).start()))
+            .map(node ->
+                CompletableFuture.supplyAsync(
+                    () ->
+                        run(
+                            "ring-key",
+                            "admit",
+                            "--key",
+                            key(),
+                            "--node",
+                            node,
+                            "--members",
+                            members.toString()),
+                    task -> new Thread(task).start()))
             .toList();
     assertThat(runs).allMatch(each -> each.join() == Exit.DONE);
 

@@ -106,9 +106,8 @@ class SecurityDocTest {
   void documentedTokenSetupWorks() throws IOException, InterruptedException {
     try (JvmNode node = start(code("Access over HTTP").get(0))) {
       List<String> lines = new ArrayList<>(code("The first token"));
-      lines.replaceAll(
-          line ->
-              line.replace("revoke ID", "revoke $(./kringle token list | grep shop | cut -c1-16)"));
+      lines.replaceAll(line ->
+          line.replace("revoke ID", "revoke $(./kringle token list | grep shop | cut -c1-16)"));
       String printed = bash(lines, "http://127.0.0.1:" + port(node));
 
       assertThat(printed).as("what curl has read").contains("yes");
@@ -134,10 +133,9 @@ class SecurityDocTest {
     TestCertificate files = TestCertificate.in(here, "EC");
     Files.copy(files.certificate(), here.resolve("ca.pem"));
     List<String> code = new ArrayList<>(code("TLS"));
-    code.replaceAll(
-        line ->
-            line.replace("node.pem", files.certificate().toString())
-                .replace("node-key.pem", files.key().toString()));
+    code.replaceAll(line ->
+        line.replace("node.pem", files.certificate().toString())
+            .replace("node-key.pem", files.key().toString()));
     List<String> commands = configure("tls.conf", code);
     assertThat(commands).hasSize(2);
 
@@ -158,16 +156,15 @@ class SecurityDocTest {
             .toList();
     List<Kringle> nodes =
         seeds.stream()
-            .map(
-                own ->
-                    Kringle.builder()
-                        .config(here.resolve("public.conf"))
-                        .set("security.id-work", "8")
-                        .set("start-timeout", "2m")
-                        .listen(own)
-                        .seeds(seeds.toArray(String[]::new))
-                        .expect(Integer.parseInt(command.replaceAll(".* --expect ", "")))
-                        .start())
+            .map(own ->
+                Kringle.builder()
+                    .config(here.resolve("public.conf"))
+                    .set("security.id-work", "8")
+                    .set("start-timeout", "2m")
+                    .listen(own)
+                    .seeds(seeds.toArray(String[]::new))
+                    .expect(Integer.parseInt(command.replaceAll(".* --expect ", "")))
+                    .start())
             .toList()
             .stream()
             .map(start -> start.await())

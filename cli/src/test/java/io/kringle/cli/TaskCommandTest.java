@@ -79,11 +79,8 @@ class TaskCommandTest {
 
   private static TaskStatus await(String queue, String id, TaskState state) {
     Await.await()
-        .until(
-            () ->
-                Await.join(queue(queue).find(id))
-                    .filter(task -> task.state() == state)
-                    .isPresent());
+        .until(() ->
+            Await.join(queue(queue).find(id)).filter(task -> task.state() == state).isPresent());
     return Await.join(queue(queue).find(id)).orElseThrow();
   }
 

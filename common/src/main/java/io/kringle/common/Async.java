@@ -36,13 +36,11 @@ public interface Async<T> {
       Callbacks.<T, R>gather(
           inputs,
           (input, collect) ->
-              window.submit(
-                  release ->
-                      operation
-                          .apply(input)
-                          .start(
-                              result ->
-                                  result.proceed(finish, collect.andThen(any -> release.run())))),
+              window.submit(release ->
+                  operation
+                      .apply(input)
+                      .start(
+                          result -> result.proceed(finish, collect.andThen(any -> release.run())))),
           values -> finish.accept(Result.ok(values)));
     };
   }

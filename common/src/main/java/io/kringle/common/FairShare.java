@@ -191,12 +191,11 @@ public final class FairShare {
   /** Returns the user that holds the most; empty if only anonymous callers hold anything. */
   public synchronized Optional<Largest> largest() {
     return largestUser()
-        .map(
-            most -> {
-              double percent = 100 * part(most.getValue());
-              boolean isNearShare = percent >= WARNING_PERCENT * part(largestShare);
-              return new Largest(most.getKey().toString(), Math.round(percent), isNearShare);
-            });
+        .map(most -> {
+          double percent = 100 * part(most.getValue());
+          boolean isNearShare = percent >= WARNING_PERCENT * part(largestShare);
+          return new Largest(most.getKey().toString(), Math.round(percent), isNearShare);
+        });
   }
 
   private Optional<Map.Entry<Object, Usage>> largestUser() {

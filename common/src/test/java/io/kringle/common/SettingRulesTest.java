@@ -40,10 +40,8 @@ final class SettingRulesTest {
         .hasMessage("a must be between 2 and 3, was 1");
     assertThatThrownBy(() -> SettingRules.requireBetween("a", 4, 2, 3))
         .hasMessage("a must be between 2 and 3, was 4");
-    assertThatThrownBy(
-            () ->
-                SettingRules.requireNotShorter(
-                    "a", Duration.ofSeconds(1), "b", Duration.ofMinutes(1)))
+    assertThatThrownBy(() ->
+            SettingRules.requireNotShorter("a", Duration.ofSeconds(1), "b", Duration.ofMinutes(1)))
         .hasMessage("a must be at least b, 1m, was 1s");
   }
 }

@@ -47,13 +47,11 @@ class CopiedDirectoryTest {
 
   private void awaitRingOf(int size) {
     Await.await()
-        .until(
-            () ->
-                nodes.stream()
-                    .allMatch(
-                        node ->
-                            Await.join(node.members().list(Duration.ofSeconds(5))).reports().size()
-                                == size));
+        .until(() ->
+            nodes.stream()
+                .allMatch(node ->
+                    Await.join(node.members().list(Duration.ofSeconds(5))).reports().size()
+                        == size));
   }
 
   /** Of a node that rests for the moment of the copy, and then goes on at its address. */

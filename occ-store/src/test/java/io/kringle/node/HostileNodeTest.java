@@ -108,9 +108,8 @@ class HostileNodeTest {
   private static List<String> arcs() {
     return infos().stream()
         .flatMap(node -> node.arcs().stream())
-        .map(
-            arc ->
-                "%s term=%d members=%d".formatted(arc.number(), arc.term(), arc.members().size()))
+        .map(arc ->
+            "%s term=%d members=%d".formatted(arc.number(), arc.term(), arc.members().size()))
         .sorted()
         .toList();
   }

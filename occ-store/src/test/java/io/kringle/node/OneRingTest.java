@@ -53,16 +53,15 @@ class OneRingTest {
     // A node that changes its ring restarts, which fails the calls in flight.
     Await.await()
         .ignoreException(CompletionException.class)
-        .untilAsserted(
-            () -> {
-              assertThat(nodes.stream().map(OneRingTest::ring).distinct())
-                  .singleElement()
-                  .matches(Optional::isPresent);
-              for (Kringle node : nodes) {
-                assertThat(join(node.members().list(Await.LIMIT)).reports()).hasSize(nodes.size());
-                assertThat(join(node.health()).problems()).isEmpty();
-              }
-            });
+        .untilAsserted(() -> {
+          assertThat(nodes.stream().map(OneRingTest::ring).distinct())
+              .singleElement()
+              .matches(Optional::isPresent);
+          for (Kringle node : nodes) {
+            assertThat(join(node.members().list(Await.LIMIT)).reports()).hasSize(nodes.size());
+            assertThat(join(node.health()).problems()).isEmpty();
+          }
+        });
     Kringle last = nodes.get(nodes.size() - 1);
     assertThat(join(nodes.get(0).store().putIfAbsent("one ring", "yes")).written()).isTrue();
     assertThat(join(last.store().get("one ring")).text()).contains("yes");
@@ -107,13 +106,11 @@ class OneRingTest {
     nodes.add(late);
 
     Await.await()
-        .untilAsserted(
-            () ->
-                assertThat(join(early.health()).problems())
-                    .anyMatch(
-                        line ->
-                            line.contains(ring(early).orElseThrow())
-                                && line.contains(ring(late).orElseThrow())));
+        .untilAsserted(() ->
+            assertThat(join(early.health()).problems())
+                .anyMatch(line ->
+                    line.contains(ring(early).orElseThrow())
+                        && line.contains(ring(late).orElseThrow())));
     assertThat(ring(early)).isNotEqualTo(ring(late));
     assertThat(join(early.store().get("key")).text()).contains("early");
     assertThat(join(late.store().get("key")).text()).contains("late");

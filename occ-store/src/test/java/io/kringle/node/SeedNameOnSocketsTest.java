@@ -41,11 +41,10 @@ class SeedNameOnSocketsTest {
     public static void main(String[] arguments) throws IOException {
       // The nodes' threads would keep the JVM alive after a failure.
       Thread.currentThread()
-          .setUncaughtExceptionHandler(
-              (thread, failure) -> {
-                System.out.println(failure);
-                Runtime.getRuntime().halt(1);
-              });
+          .setUncaughtExceptionHandler((thread, failure) -> {
+            System.out.println(failure);
+            Runtime.getRuntime().halt(1);
+          });
       System.setProperty("jdk.net.hosts.file", arguments[0]);
       Path hosts = Path.of(arguments[0]);
       // The first name leads to another pod, the last has no address, and the seed name has one.

@@ -50,13 +50,12 @@ final class RollingRestartLatencyTest {
               .store()
               .put("key " + puts++, "value")
               .onLoop()
-              .whenComplete(
-                  (result, failure) -> {
-                    latencies.add(ring.now().minus(begun));
-                    if (failure != null) {
-                      failures.add(failure);
-                    }
-                  });
+              .whenComplete((result, failure) -> {
+                latencies.add(ring.now().minus(begun));
+                if (failure != null) {
+                  failures.add(failure);
+                }
+              });
       ring.run(INTERVAL);
     }
   }

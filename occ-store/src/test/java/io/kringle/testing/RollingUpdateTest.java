@@ -212,10 +212,9 @@ final class RollingUpdateTest {
     return TestSize.sample(
         2,
         Stream.of(1, 2, 3, 5, 9)
-            .flatMap(
-                nodes ->
-                    Stream.of(Disks.KEPT, Disks.KEPT_BUT_LEAVING, Disks.ABSENT)
-                        .map(disks -> Arguments.of(nodes, disks)))
+            .flatMap(nodes ->
+                Stream.of(Disks.KEPT, Disks.KEPT_BUT_LEAVING, Disks.ABSENT)
+                    .map(disks -> Arguments.of(nodes, disks)))
             .toList());
   }
 

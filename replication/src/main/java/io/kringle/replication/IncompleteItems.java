@@ -71,13 +71,11 @@ public final class IncompleteItems {
       Class<T> type, String prefix, BiConsumer<String, T> action) {
     byPrefix
         .apply(prefix)
-        .forEachOrdered(
-            item ->
-                changed
-                    .getOrDefault(item.key(), Optional.of(item.value()))
-                    .flatMap(value -> decode(type, value))
-                    .ifPresent(
-                        value -> action.accept(item.key().substring(prefix.length()), value)));
+        .forEachOrdered(item ->
+            changed
+                .getOrDefault(item.key(), Optional.of(item.value()))
+                .flatMap(value -> decode(type, value))
+                .ifPresent(value -> action.accept(item.key().substring(prefix.length()), value)));
   }
 
   public void put(String key, Message item) {
@@ -112,9 +110,8 @@ public final class IncompleteItems {
   public Change changes() {
     List<Item> puts = new ArrayList<>();
     List<String> removed = new ArrayList<>();
-    changed.forEach(
-        (key, value) ->
-            value.ifPresentOrElse(bytes -> puts.add(new Item(key, bytes)), () -> removed.add(key)));
+    changed.forEach((key, value) ->
+        value.ifPresentOrElse(bytes -> puts.add(new Item(key, bytes)), () -> removed.add(key)));
     return new Change(puts, removed);
   }
 }

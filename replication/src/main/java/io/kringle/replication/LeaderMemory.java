@@ -318,9 +318,8 @@ public final class LeaderMemory {
         unloaded == 0 ? "" : unloaded + " collections do not fit in memory, and are served late: ";
     String holder =
         largest
-            .map(
-                most ->
-                    "; the token %s holds the most, %d %%".formatted(most.user(), most.percent()))
+            .map(most ->
+                "; the token %s holds the most, %d %%".formatted(most.user(), most.percent()))
             .orElse("");
     return Optional.of(turns + "this node " + usage() + holder);
   }

@@ -128,12 +128,10 @@ public interface Requirement {
   default Requirement or(Requirement other) {
     return sender ->
         check(sender)
-            .flatMap(
-                first ->
-                    other
-                        .check(sender)
-                        .map(
-                            second ->
-                                first.kind() == Failure.Kind.PERMISSION_DENIED ? first : second));
+            .flatMap(first ->
+                other
+                    .check(sender)
+                    .map(
+                        second -> first.kind() == Failure.Kind.PERMISSION_DENIED ? first : second));
   }
 }

@@ -133,11 +133,10 @@ public final class RecordingWorld implements World {
   /** What was sent to {@code to} since the last call that took it, and is of this type. */
   public <M extends Message> List<M> take(Peer to, Class<M> type) {
     List<M> taken = new ArrayList<>();
-    sent.removeIf(
-        it ->
-            it.to().equals(to.endpoint())
-                && type.isInstance(it.message())
-                && taken.add(type.cast(it.message())));
+    sent.removeIf(it ->
+        it.to().equals(to.endpoint())
+            && type.isInstance(it.message())
+            && taken.add(type.cast(it.message())));
     return taken;
   }
 

@@ -146,11 +146,10 @@ public final class Router implements Routing {
   @Override
   public void tell(Peer peer, SentOnce message) {
     oneWay(Kind.DIRECT, peer.id(), message)
-        .ifPresent(
-            routed -> {
-              routed.needsAck = false;
-              forwarder.begin(routed, peer);
-            });
+        .ifPresent(routed -> {
+          routed.needsAck = false;
+          forwarder.begin(routed, peer);
+        });
   }
 
   private Optional<RoutedMessage> oneWay(Kind kind, Id key, Message message) {
@@ -318,11 +317,10 @@ public final class Router implements Routing {
     if (self.isClient()) {
       unacknowledged
           .refused(from, referral.sequence())
-          .ifPresent(
-              routed -> {
-                ring.discovered(referral.members());
-                forwarder.referred(routed, from);
-              });
+          .ifPresent(routed -> {
+            ring.discovered(referral.members());
+            forwarder.referred(routed, from);
+          });
     }
   }
 

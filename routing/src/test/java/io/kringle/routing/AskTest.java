@@ -404,10 +404,9 @@ class AskTest {
     owner.echo();
     assertThatThrownBy(owner::echo).isInstanceOf(IllegalStateException.class);
     owner.router.onForward(Word.class, (delivery, word, next) -> ForwardHook.Decision.CONTINUE);
-    assertThatThrownBy(
-            () ->
-                owner.router.onForward(
-                    Word.class, (delivery, word, next) -> ForwardHook.Decision.CONTINUE))
+    assertThatThrownBy(() ->
+            owner.router.onForward(
+                Word.class, (delivery, word, next) -> ForwardHook.Decision.CONTINUE))
         .isInstanceOf(IllegalStateException.class);
   }
 

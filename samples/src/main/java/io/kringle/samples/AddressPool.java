@@ -48,17 +48,16 @@ public final class AddressPool {
     var unused =
         addresses
             .acquire(TTL, KringleLeases.FOREVER)
-            .whenComplete(
-                (lease, failure) -> {
-                  if (failure == null) {
-                    // Binding blocks, so it belongs on a handler thread.
-                    node.clock().after(Duration.ZERO, () -> own(lease));
-                    waitInLine();
-                  } else if (!isClosed(failure)) {
-                    // For example, the pool has no addresses yet.
-                    node.clock().after(RETRY_DELAY, this::waitInLine);
-                  }
-                });
+            .whenComplete((lease, failure) -> {
+              if (failure == null) {
+                // Binding blocks, so it belongs on a handler thread.
+                node.clock().after(Duration.ZERO, () -> own(lease));
+                waitInLine();
+              } else if (!isClosed(failure)) {
+                // For example, the pool has no addresses yet.
+                node.clock().after(RETRY_DELAY, this::waitInLine);
+              }
+            });
   }
 
   private static boolean isClosed(Throwable failure) {

@@ -23,11 +23,10 @@ public final class ChatRoom {
   private record Said(Say command, ActorRef<String> replyTo) {}
 
   private static Behavior<Said> room(String name, int line) {
-    return Behaviors.receiveMessage(
-        said -> {
-          said.replyTo().tell(name + " #" + line + ": " + said.command().text());
-          return room(name, line + 1);
-        });
+    return Behaviors.receiveMessage(said -> {
+      said.replyTo().tell(name + " #" + line + ": " + said.command().text());
+      return room(name, line + 1);
+    });
   }
 
   /** Starts a ring of one node, and talks in two rooms. */

@@ -51,14 +51,13 @@ public final class HighScores {
     saved = node.store().map("high-scores", Integer.class);
     service = node.services().service("high-scores", Score.class, Integer.class);
     service.handle(this::record);
-    ring.listen(
-        change -> {
-          if (change.gained().isEmpty()) {
-            handOver();
-          } else {
-            load(change);
-          }
-        });
+    ring.listen(change -> {
+      if (change.gained().isEmpty()) {
+        handOver();
+      } else {
+        load(change);
+      }
+    });
     node.clock().after(SAVE_INTERVAL, this::maintain);
   }
 
@@ -103,12 +102,11 @@ public final class HighScores {
   private void load(ArcChange change) {
     try {
       saved
-          .forEach(
-              entry -> {
-                if (change.gains(ring.idOf(entry.key()))) {
-                  best.merge(entry.key(), entry.value().orElseThrow(), Math::max);
-                }
-              })
+          .forEach(entry -> {
+            if (change.gains(ring.idOf(entry.key()))) {
+              best.merge(entry.key(), entry.value().orElseThrow(), Math::max);
+            }
+          })
           .await();
     } catch (KringleException failure) {
       node.clock().after(RETRY_DELAY, () -> load(change));
@@ -129,12 +127,11 @@ public final class HighScores {
   private void save(String game, int points) {
     saved
         .update(game, old -> Update.set(Math.max(points, old.orElse(points))))
-        .whenComplete(
-            (entry, failure) -> {
-              if (failure != null) {
-                unsaved.add(game);
-              }
-            });
+        .whenComplete((entry, failure) -> {
+          if (failure != null) {
+            unsaved.add(game);
+          }
+        });
   }
 
   /** Submits a score on a ring of two nodes, and lists them. */

@@ -20,12 +20,11 @@ public final class NewsActor {
 
   /** Prints the first headline and stops, which closes the subscription. */
   private static Behavior<News> reader(Kringle node) {
-    return Behaviors.setup(
-        context -> {
-          SubscribeOptions all = SubscribeOptions.DEFAULT.from(new SubscribeOptions.Start.Oldest());
-          KringleActors.of(node, context).subscribe("news", Headline.class, all, News::new);
-          return Behaviors.receiveMessage(NewsActor::onNews);
-        });
+    return Behaviors.setup(context -> {
+      SubscribeOptions all = SubscribeOptions.DEFAULT.from(new SubscribeOptions.Start.Oldest());
+      KringleActors.of(node, context).subscribe("news", Headline.class, all, News::new);
+      return Behaviors.receiveMessage(NewsActor::onNews);
+    });
   }
 
   private static Behavior<News> onNews(News news) {

@@ -202,12 +202,11 @@ public final class OrderService {
   /** Finds the orders whose shipment was never enqueued, or has used up its attempts. */
   private void enqueueUnshipped() {
     orders
-        .forEach(
-            entry -> {
-              if (entry.value().orElseThrow().needsShipping()) {
-                enqueueShipment(entry.key());
-              }
-            })
+        .forEach(entry -> {
+          if (entry.value().orElseThrow().needsShipping()) {
+            enqueueShipment(entry.key());
+          }
+        })
         .await();
   }
 

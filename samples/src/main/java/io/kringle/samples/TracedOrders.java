@@ -20,17 +20,16 @@ public final class TracedOrders {
   public static void shop(Kringle shop) {
     shop.services()
         .service("checkout", String.class, String.class)
-        .handle(
-            order -> {
-              shop.store()
-                  .transact(transaction -> transaction.put("orders/" + order, "placed"))
-                  .await();
-              shop.topics()
-                  .topic("orders", String.class)
-                  .publish(order, Headers.of("tenant", "acme"))
-                  .await();
-              return "thank you";
-            });
+        .handle(order -> {
+          shop.store()
+              .transact(transaction -> transaction.put("orders/" + order, "placed"))
+              .await();
+          shop.topics()
+              .topic("orders", String.class)
+              .publish(order, Headers.of("tenant", "acme"))
+              .await();
+          return "thank you";
+        });
   }
 
   /** Ships the orders; the printer may fail. */
@@ -46,11 +45,10 @@ public final class TracedOrders {
     GroupOptions options = GroupOptions.DEFAULT.from(new SubscribeOptions.Start.Oldest());
 
     KringleQueue<String> parcels = warehouse.tasks().queue("parcels", String.class);
-    parcels.work(
-        order -> {
-          printer.accept(order);
-          warehouse.entities().of(STOCK).ref("kringles").ask(order).await();
-        });
+    parcels.work(order -> {
+      printer.accept(order);
+      warehouse.entities().of(STOCK).ref("kringles").ask(order).await();
+    });
     warehouse
         .topics()
         .topic("orders", String.class)

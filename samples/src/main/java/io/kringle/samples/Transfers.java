@@ -43,16 +43,15 @@ public final class Transfers {
   static void transfer(KringleStore store, String from, String to, long amount) {
     KringleMap<Long> balances = store.map("balances", Long.class);
     store
-        .transact(
-            tx -> {
-              TransactionalMap<Long> accounts = tx.map(balances);
-              long available = accounts.get(from).orElse(0L);
-              if (available < amount) {
-                throw new ServiceException("insufficient-funds");
-              }
-              accounts.put(from, available - amount);
-              accounts.put(to, accounts.get(to).orElse(0L) + amount);
-            })
+        .transact(tx -> {
+          TransactionalMap<Long> accounts = tx.map(balances);
+          long available = accounts.get(from).orElse(0L);
+          if (available < amount) {
+            throw new ServiceException("insufficient-funds");
+          }
+          accounts.put(from, available - amount);
+          accounts.put(to, accounts.get(to).orElse(0L) + amount);
+        })
         .await();
   }
 

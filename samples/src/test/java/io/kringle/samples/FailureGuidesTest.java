@@ -54,15 +54,14 @@ class FailureGuidesTest {
     RetryPolicy quick = RetryPolicy.fixed(Duration.ofMillis(200));
     mails.enqueue(new Mail("ann"), TaskOptions.DEFAULT.retryPolicy(quick).maxAttempts(3)).await();
     mails.enqueue(new Mail("nobody")).await();
-    mails.work(
-        mail -> {
-          int status = send(mail);
-          if (status == 404) {
-            throw new NonRetryableException("no such mailbox: " + mail.to());
-          } else if (status == 429) {
-            throw new RetryAfterException("the quota is used up", Duration.ofHours(1));
-          }
-        });
+    mails.work(mail -> {
+      int status = send(mail);
+      if (status == 404) {
+        throw new NonRetryableException("no such mailbox: " + mail.to());
+      } else if (status == 429) {
+        throw new RetryAfterException("the quota is used up", Duration.ofHours(1));
+      }
+    });
     Await.await()
         .until(() -> mails.status().await(), queue -> queue.dead() == 1 && queue.waiting() == 1);
   }
@@ -88,13 +87,12 @@ class FailureGuidesTest {
     int available = 2;
     KringleService<Order, String> stock =
         node.services().service("stock", Order.class, String.class);
-    stock.handle(
-        order -> {
-          if (order.loaves() > available) {
-            throw new ServiceException("out-of-stock", new Shortage(available));
-          }
-          return "reserved";
-        });
+    stock.handle(order -> {
+      if (order.loaves() > available) {
+        throw new ServiceException("out-of-stock", new Shortage(available));
+      }
+      return "reserved";
+    });
     try {
       stock.call("rye", new Order(3), CallOptions.timeout("1m")).await();
     } catch (ServiceException error) {

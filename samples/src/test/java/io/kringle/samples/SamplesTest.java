@@ -51,10 +51,9 @@ class SamplesTest {
     }
     Await.await()
         .pollInSameThread()
-        .untilAsserted(
-            () ->
-                assertThat(Thread.getAllStackTraces().keySet())
-                    .allMatch(thread -> thread.isDaemon() || before.contains(thread)));
+        .untilAsserted(() ->
+            assertThat(Thread.getAllStackTraces().keySet())
+                .allMatch(thread -> thread.isDaemon() || before.contains(thread)));
     return printed.toString(StandardCharsets.UTF_8).lines().toList();
   }
 

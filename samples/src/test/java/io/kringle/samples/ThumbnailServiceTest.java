@@ -56,14 +56,13 @@ class ThumbnailServiceTest {
       Image image = new Image("picture " + i % names, 1_000 + asked++);
       ring.service(i % 3)
           .of(image)
-          .whenComplete(
-              (small, failure) -> {
-                if (failure == null) {
-                  made++;
-                } else {
-                  failed.put(image, (KringleException) failure);
-                }
-              });
+          .whenComplete((small, failure) -> {
+            if (failure == null) {
+              made++;
+            } else {
+              failed.put(image, (KringleException) failure);
+            }
+          });
       ring.run(Duration.ofSeconds(1).dividedBy(pictures));
     }
   }
@@ -82,12 +81,11 @@ class ThumbnailServiceTest {
       assertThat(made).isGreaterThan(100);
       assertThat(failed)
           .hasSizeGreaterThan(200)
-          .allSatisfy(
-              (image, failure) -> {
-                assertThat(failure.kind()).isEqualTo(KringleException.Kind.OVERLOADED);
-                assertThat(failure.retryAfter()).isPresent();
-                assertThat(begun).doesNotContain(image);
-              });
+          .allSatisfy((image, failure) -> {
+            assertThat(failure.kind()).isEqualTo(KringleException.Kind.OVERLOADED);
+            assertThat(failure.retryAfter()).isPresent();
+            assertThat(begun).doesNotContain(image);
+          });
     }
   }
 

@@ -67,13 +67,12 @@ class TracedOrdersTest {
         .sorted(
             Comparator.comparing((Span span) -> span.kind().equals("PRODUCER"))
                 .thenComparing(span -> span.error().isEmpty()))
-        .map(
-            span ->
-                "%-34s %-9s %s"
-                        .formatted(indent + span.name(), span.kind(), span.error())
-                        .stripTrailing()
-                    + "\n"
-                    + draw(spans, span.id(), indent + "  "))
+        .map(span ->
+            "%-34s %-9s %s"
+                    .formatted(indent + span.name(), span.kind(), span.error())
+                    .stripTrailing()
+                + "\n"
+                + draw(spans, span.id(), indent + "  "))
         .collect(Collectors.joining());
   }
 
@@ -87,10 +86,9 @@ class TracedOrdersTest {
     try (Kringle shop =
         Kringle.builder().client().seeds(seed).observations(registry).startAndWait()) {
       Await.await()
-          .until(
-              () ->
-                  shop.members().list().await().arcs().stream()
-                      .allMatch(arc -> arc.members().size() == 3 && arc.health().equals("ok")));
+          .until(() ->
+              shop.members().list().await().arcs().stream()
+                  .allMatch(arc -> arc.members().size() == 3 && arc.health().equals("ok")));
       TracedOrders.shop(shop);
       assertThat(post(processes.get(0).http(), "/v1/services/checkout/order-17?timeout=30s"))
           .isEqualTo(200);
@@ -103,10 +101,9 @@ class TracedOrdersTest {
           .kill();
       Await.await()
           .ignoreExceptions()
-          .until(
-              () ->
-                  shop.members().list().await().arcs().stream()
-                      .allMatch(arc -> arc.leader().filter(id -> !id.equals(leader)).isPresent()));
+          .until(() ->
+              shop.members().list().await().arcs().stream()
+                  .allMatch(arc -> arc.leader().filter(id -> !id.equals(leader)).isPresent()));
       start(
           "warehouse",
           processes.stream().filter(JvmNode::isAlive).findFirst().orElseThrow().listen(),
@@ -120,23 +117,21 @@ class TracedOrdersTest {
       List<Span> trace = inTrace(file);
       assertThat(trace).hasSize((int) expected.lines().count());
       assertThat(trace)
-          .allSatisfy(
-              span ->
-                  assertThat(span.links())
-                      .isEqualTo(span.kind().equals("CONSUMER") ? span.parent() : ""));
+          .allSatisfy(span ->
+              assertThat(span.links())
+                  .isEqualTo(span.kind().equals("CONSUMER") ? span.parent() : ""));
       assertThat(trace)
           .extracting(Span::attributes)
           .noneMatch(text -> text.contains("order-17") || text.contains("kringles"))
           .anyMatch(text -> text.contains("messaging.consumer.group.name=shipping"))
           .anyMatch(text -> text.contains("messaging.kringle.attempt=2"));
       Await.await()
-          .untilAsserted(
-              () ->
-                  assertThat(Files.readString(directory.resolve("warehouse.log")))
-                      .containsPattern(
-                          "a task of queue 'parcels' failed \\(id \\S+, attempt 1, trace "
-                              + TRACE
-                              + "\\)"));
+          .untilAsserted(() ->
+              assertThat(Files.readString(directory.resolve("warehouse.log")))
+                  .containsPattern(
+                      "a task of queue 'parcels' failed \\(id \\S+, attempt 1, trace "
+                          + TRACE
+                          + "\\)"));
     }
   }
 
@@ -151,11 +146,10 @@ class TracedOrdersTest {
     ObservationRegistry registry = TracedProcess.registry(file);
     registry
         .observationConfig()
-        .observationFilter(
-            context -> {
-              traceIds.add(context.getOrDefault(HandlerCall.MDC_TRACE, ""));
-              return context;
-            });
+        .observationFilter(context -> {
+          traceIds.add(context.getOrDefault(HandlerCall.MDC_TRACE, ""));
+          return context;
+        });
     EntityType<String, String> type = EntityType.of("order", String.class, String.class);
     try (Kringle node =
         Kringle.builder().http("127.0.0.1:0").observations(registry).startAndWait()) {
@@ -176,20 +170,19 @@ class TracedOrdersTest {
           .isEqualTo(204);
 
       Await.await()
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          draw(inTrace(file), BROWSER, "")
-                              .replaceAll("(?m)(?<=\\S) {2,}| (?=SERVER)", " "))
-                      .isEqualTo(
-                          """
-                          POST /v1/entities/{type}/{key...} SERVER
-                            order/entity CLIENT
-                              order/entity SERVER
-                                create mails PRODUCER
-                                  process mails CONSUMER
-                                create order PRODUCER
-                          """));
+          .untilAsserted(() ->
+              assertThat(
+                      draw(inTrace(file), BROWSER, "")
+                          .replaceAll("(?m)(?<=\\S) {2,}| (?=SERVER)", " "))
+                  .isEqualTo(
+                      """
+                      POST /v1/entities/{type}/{key...} SERVER
+                        order/entity CLIENT
+                          order/entity SERVER
+                            create mails PRODUCER
+                              process mails CONSUMER
+                            create order PRODUCER
+                      """));
       String created =
           inTrace(file).stream()
               .filter(span -> span.name().equals("create order"))
@@ -197,14 +190,12 @@ class TracedOrdersTest {
               .orElseThrow()
               .id();
       Await.await()
-          .untilAsserted(
-              () ->
-                  assertThat(Span.readAll(file))
-                      .anySatisfy(
-                          timer -> {
-                            assertThat(timer.links()).isEqualTo(created);
-                            assertThat(timer.trace()).isNotEqualTo(TRACE).isIn(traceIds);
-                          }));
+          .untilAsserted(() ->
+              assertThat(Span.readAll(file))
+                  .anySatisfy(timer -> {
+                    assertThat(timer.links()).isEqualTo(created);
+                    assertThat(timer.trace()).isNotEqualTo(TRACE).isIn(traceIds);
+                  }));
     }
   }
 }

@@ -116,13 +116,12 @@ public final class CallCommands {
       throws IOException, InterruptedException {
     NodeClient client = node.client();
     return new CommandWorker(client, CommandWorker.Kind.CALLS, worker, CallCommands::input)
-        .run(
-            () ->
-                client
-                    .get(CallPaths.SERVICE, worker.name())
-                    .param("deduplicate", deduplicate)
-                    .flag("idempotent", isIdempotent)
-                    .flag("anywhere", isAnywhere));
+        .run(() ->
+            client
+                .get(CallPaths.SERVICE, worker.name())
+                .param("deduplicate", deduplicate)
+                .flag("idempotent", isIdempotent)
+                .flag("anywhere", isAnywhere));
   }
 
   private static CommandWorker.Input input(EventStreamReader.Event event) {

@@ -32,13 +32,12 @@ public final class BoundedOperations {
     var unused =
         operation
             .get()
-            .whenComplete(
-                (value, failure) -> {
-                  if (failure != null) {
-                    firstFailure.compareAndSet(null, failure);
-                  }
-                  slots.release();
-                });
+            .whenComplete((value, failure) -> {
+              if (failure != null) {
+                firstFailure.compareAndSet(null, failure);
+              }
+              slots.release();
+            });
   }
 
   /** Waits for all operations; throws the first failure. */

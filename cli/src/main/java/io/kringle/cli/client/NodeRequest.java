@@ -170,11 +170,10 @@ public final class NodeRequest {
   /** Like {@link #exchange}, but does not block. */
   public CompletableFuture<NodeResponse> exchangeAsync() {
     return sendAsync(BodyHandlers.ofByteArray())
-        .thenCompose(
-            response ->
-                needsRingKey(response)
-                    ? sendAsync(BodyHandlers.ofByteArray())
-                    : CompletableFuture.completedFuture(response))
+        .thenCompose(response ->
+            needsRingKey(response)
+                ? sendAsync(BodyHandlers.ofByteArray())
+                : CompletableFuture.completedFuture(response))
         .thenApply(response -> new NodeResponse(response, response.body()));
   }
 
@@ -195,11 +194,10 @@ public final class NodeRequest {
     CompletableFuture<HttpResponse<T>> response = client.http().sendAsync(build(), handler);
     return attempts == 1
         ? response
-        : response.exceptionallyCompose(
-            failure ->
-                isUnsent(failure)
-                    ? sendAsync(handler, client.skip(node), attempts - 1)
-                    : CompletableFuture.failedFuture(failure));
+        : response.exceptionallyCompose(failure ->
+            isUnsent(failure)
+                ? sendAsync(handler, client.skip(node), attempts - 1)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /** Like {@link #send}, but waits as long as the node is alive. */
@@ -296,9 +294,8 @@ public final class NodeRequest {
   /** Returns whether no connection was established, so that the request had no effect. */
   private static boolean isUnsent(Throwable failure) {
     return Stream.of(failure, failure.getCause())
-        .anyMatch(
-            each ->
-                each instanceof ConnectException || each instanceof HttpConnectTimeoutException);
+        .anyMatch(each ->
+            each instanceof ConnectException || each instanceof HttpConnectTimeoutException);
   }
 
   private HttpRequest build() {

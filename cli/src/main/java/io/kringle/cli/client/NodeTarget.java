@@ -51,11 +51,10 @@ record NodeTarget(
     List<URI> nodes =
         given
             .nodes()
-            .map(
-                list ->
-                    addresses(list).stream()
-                        .map(address -> profile.find(address).orElseGet(() -> url(address, ca)))
-                        .toList())
+            .map(list ->
+                addresses(list).stream()
+                    .map(address -> profile.find(address).orElseGet(() -> url(address, ca)))
+                    .toList())
             .orElse(profile.nodes());
     if (given.token().isEmpty() && !profile.nodes().containsAll(nodes)) {
       throw CommandFailure.usage(

@@ -61,11 +61,10 @@ record Profile(
   Optional<URI> find(String address) {
     List<URI> matching =
         nodes.stream()
-            .filter(
-                node ->
-                    address.equalsIgnoreCase(node.toString())
-                        || address.equalsIgnoreCase(node.getAuthority())
-                        || address.equalsIgnoreCase(node.getHost()))
+            .filter(node ->
+                address.equalsIgnoreCase(node.toString())
+                    || address.equalsIgnoreCase(node.getAuthority())
+                    || address.equalsIgnoreCase(node.getHost()))
             .toList();
     if (matching.size() > 1) {
       throw CommandFailure.usage(

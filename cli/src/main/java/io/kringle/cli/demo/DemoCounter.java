@@ -44,21 +44,20 @@ final class DemoCounter {
     return readRequest(node)
         .exchangeAsync()
         .thenCompose(read -> incrementRequest(node, read.requireSuccess()).exchangeAsync())
-        .thenCompose(
-            written -> {
-              if (written.status() != 412) {
-                written.requireSuccess();
-                return CompletableFuture.completedFuture(null);
-              }
-              DemoFailure.unless(
-                  attempt < MAX_ATTEMPTS,
-                  "the demo could not increment its counter: "
-                      + MAX_ATTEMPTS
-                      + " attempts in a row conflicted with other writes");
-              conflicts.incrementAndGet();
-              return CompletableFuture.runAsync(() -> {}, backOff(attempt))
-                  .thenCompose(again -> attempt(node, attempt + 1));
-            });
+        .thenCompose(written -> {
+          if (written.status() != 412) {
+            written.requireSuccess();
+            return CompletableFuture.completedFuture(null);
+          }
+          DemoFailure.unless(
+              attempt < MAX_ATTEMPTS,
+              "the demo could not increment its counter: "
+                  + MAX_ATTEMPTS
+                  + " attempts in a row conflicted with other writes");
+          conflicts.incrementAndGet();
+          return CompletableFuture.runAsync(() -> {}, backOff(attempt))
+              .thenCompose(again -> attempt(node, attempt + 1));
+        });
   }
 
   private static Executor backOff(int attempt) {

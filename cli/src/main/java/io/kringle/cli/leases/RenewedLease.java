@@ -110,11 +110,10 @@ final class RenewedLease {
     return request
         .exchangeAsync()
         .thenApply(response -> onResponse(response, sentAt))
-        .exceptionally(
-            failure -> {
-              lastFailure = "the node at " + request.node() + " did not respond";
-              return false;
-            });
+        .exceptionally(failure -> {
+          lastFailure = "the node at " + request.node() + " did not respond";
+          return false;
+        });
   }
 
   private boolean onResponse(NodeResponse response, long sentAt) {
@@ -147,9 +146,8 @@ final class RenewedLease {
               .delete(LeasePaths.LEASE_BY_TOKEN, granted.name(), fence())
               .param("ring", granted.ring())
               .exchangeAsync()
-              .handle(
-                  (response, failure) ->
-                      failure == null && (response.status() == 204 || response.status() == 409));
+              .handle((response, failure) ->
+                  failure == null && (response.status() == 204 || response.status() == 409));
       if (NanoDeadlines.await(released, System.nanoTime() + RELEASE_TIMEOUT.toNanos())
           && released.join()) {
         return true;

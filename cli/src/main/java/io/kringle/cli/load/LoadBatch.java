@@ -113,9 +113,8 @@ public final class LoadBatch {
     return target
         .request(node, rows)
         .exchangeAsync()
-        .handle(
-            (response, failure) ->
-                failure == null ? report(rows, response) : unreachable(rows, failure))
+        .handle((response, failure) ->
+            failure == null ? report(rows, response) : unreachable(rows, failure))
         .thenCompose(retry -> retry(retry, attempt));
   }
 

@@ -42,11 +42,10 @@ public final class ClientsCommand implements Runnable {
             ClientPage.class,
             ClientPage::next)
         .noTimeout()
-        .forEach(
-            page -> {
-              isPartial |= page.partial();
-              page.clients().forEach(each -> node.print(each, format(each)));
-            });
+        .forEach(page -> {
+          isPartial |= page.partial();
+          page.clients().forEach(each -> node.print(each, format(each)));
+        });
     if (isPartial) {
       System.err.println("kringle: warning: " + PARTIAL);
     }

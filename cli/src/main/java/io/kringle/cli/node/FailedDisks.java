@@ -46,11 +46,10 @@ final class FailedDisks {
     var unusedLimit =
         firstResponse.thenCompose(done -> liveness.orTimeout(GRACE_SECONDS, TimeUnit.SECONDS));
     return liveness
-        .thenCompose(
-            probe ->
-                probe.status() == NOT_LIVE
-                    ? node.get(AdminPaths.HEALTH).exchangeAsync().thenApply(FailedDisks::lines)
-                    : CompletableFuture.completedFuture(List.<String>of()))
+        .thenCompose(probe ->
+            probe.status() == NOT_LIVE
+                ? node.get(AdminPaths.HEALTH).exchangeAsync().thenApply(FailedDisks::lines)
+                : CompletableFuture.completedFuture(List.<String>of()))
         .exceptionally(unknown -> List.of());
   }
 
@@ -85,11 +84,10 @@ final class FailedDisks {
   /** Returns a line for each problem that is not among the known ones. */
   List<String> besides(List<String> known) {
     return problems.entrySet().stream()
-        .flatMap(
-            node ->
-                node.getValue().stream()
-                    .filter(line -> known.stream().noneMatch(other -> other.endsWith(line)))
-                    .map(line -> node.getKey().getAuthority() + ": " + line))
+        .flatMap(node ->
+            node.getValue().stream()
+                .filter(line -> known.stream().noneMatch(other -> other.endsWith(line)))
+                .map(line -> node.getKey().getAuthority() + ": " + line))
         .toList();
   }
 }

@@ -172,18 +172,17 @@ public final class StatusCommand implements Callable<Integer> {
     groups.values().stream()
         .sorted(Comparator.comparingInt(group -> -group.size()))
         .limit(MAX_ROWS)
-        .forEach(
-            group ->
-                counts.add(
-                    group.size(),
-                    group.get(0).version(),
-                    group.get(0).state(),
-                    group.stream().map(RingStatus.Row::zone).distinct().count(),
-                    size(
-                        group.stream()
-                            .flatMapToLong(row -> row.storedBytes().stream())
-                            .reduce(Long::sum)),
-                    size(group.stream().flatMapToLong(row -> row.freeDiskBytes().stream()).min())));
+        .forEach(group ->
+            counts.add(
+                group.size(),
+                group.get(0).version(),
+                group.get(0).state(),
+                group.stream().map(RingStatus.Row::zone).distinct().count(),
+                size(
+                    group.stream()
+                        .flatMapToLong(row -> row.storedBytes().stream())
+                        .reduce(Long::sum)),
+                size(group.stream().flatMapToLong(row -> row.freeDiskBytes().stream()).min())));
     List<RingStatus.Row> notUp = rows.stream().filter(row -> !row.state().equals("up")).toList();
     return counts
         + (notUp.isEmpty() ? "" : "\n\n" + table(notUp.stream().limit(MAX_ROWS).toList()))

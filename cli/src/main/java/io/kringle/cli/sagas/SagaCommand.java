@@ -84,10 +84,8 @@ public final class SagaCommand {
               description =
                   "Maximum number of sagas to list for each name. Default: ${DEFAULT-VALUE}.")
           long limit) {
-    state.ifPresent(
-        given ->
-            ArgumentChecks.matches(
-                STATES, "--state", "one of " + STATES.replace("|", ", "), given));
+    state.ifPresent(given ->
+        ArgumentChecks.matches(STATES, "--state", "one of " + STATES.replace("|", ", "), given));
     ArgumentChecks.atLeast(1, "--limit", limit);
     NodeClient client = node.client();
     for (String each :

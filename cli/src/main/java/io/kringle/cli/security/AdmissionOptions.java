@@ -140,13 +140,12 @@ final class AdmissionOptions {
     SigningKey group = SigningKey.create();
     Admission admission =
         Admission.of(SigningKey.publicKey(group.publicText()), Optional.empty(), name, expires);
-    return file.locked(
-        () -> {
-          requireUniqueName(file, name, RingKeyFile.Issued::isGroup);
-          Admitted admitted = key.admitGroup(group, admission, Instant.now());
-          file.record(RingKeyFile.Issued.of(admitted, admission).asGroup());
-          return admitted;
-        });
+    return file.locked(() -> {
+      requireUniqueName(file, name, RingKeyFile.Issued::isGroup);
+      Admitted admitted = key.admitGroup(group, admission, Instant.now());
+      file.record(RingKeyFile.Issued.of(admitted, admission).asGroup());
+      return admitted;
+    });
   }
 
   /** Names must be unique, so that a node or group can be revoked by name. */

@@ -67,12 +67,11 @@ final class IdOptions {
     Stream<Id> listed =
         file.members().stream()
             .map(member -> Id.ofHex(member.id()))
-            .map(
-                id ->
-                    running.stream()
-                        .filter(now -> EvenIds.haveSameKey(now, id))
-                        .findFirst()
-                        .orElse(id));
+            .map(id ->
+                running.stream()
+                    .filter(now -> EvenIds.haveSameKey(now, id))
+                    .findFirst()
+                    .orElse(id));
     List<Id> taken = Stream.concat(listed, running.stream()).distinct().toList();
     Id random = Id.random(new SecureRandom());
     return IntStream.range(1, taken.isEmpty() || taken.size() >= expect ? 0 : expect)

@@ -88,22 +88,20 @@ public final class ScanCommand implements Runnable {
             () -> request(client, StorePaths.RECORDS), StoreJson.Page.class, StoreJson.Page::next)
         .limit(limit, PAGE_SIZE, StoreJson.Page::records)
         .noTimeout()
-        .forEach(
-            page -> {
-              page.records().forEach(this::print);
-              page.missing().ifPresent(missing::addAll);
-            });
+        .forEach(page -> {
+          page.records().forEach(this::print);
+          page.missing().ifPresent(missing::addAll);
+        });
   }
 
   private void printKeys(NodeClient client) {
     new Pager<>(() -> request(client, StorePaths.KEYS), KeyPage.class, KeyPage::next)
         .limit(limit, PAGE_SIZE, KeyPage::keys)
         .noTimeout()
-        .forEach(
-            page -> {
-              page.keys().forEach(key -> node.print(Map.of("key", key), TerminalEscapes.text(key)));
-              missing.addAll(page.missing());
-            });
+        .forEach(page -> {
+          page.keys().forEach(key -> node.print(Map.of("key", key), TerminalEscapes.text(key)));
+          missing.addAll(page.missing());
+        });
   }
 
   private NodeRequest request(NodeClient client, String path) {

@@ -10,9 +10,8 @@ public final class DurationConverter implements ITypeConverter<Duration> {
   @Override
   public Duration convert(String text) {
     return DurationText.parse(text)
-        .orElseThrow(
-            () ->
-                new TypeConversionException(
-                    "'" + text + "' is not a duration, " + DurationText.EXAMPLES));
+        .orElseThrow(() ->
+            new TypeConversionException(
+                "'" + text + "' is not a duration, " + DurationText.EXAMPLES));
   }
 }

@@ -49,9 +49,8 @@ final class StreamAcknowledger {
             .post(target + "/" + upTo)
             .flag("upto", true)
             .exchangeAsync()
-            .whenComplete(
-                (response, failure) ->
-                    completed(target, upTo, failure != null || response.status() >= 500));
+            .whenComplete((response, failure) ->
+                completed(target, upTo, failure != null || response.status() >= 500));
   }
 
   private synchronized void completed(String target, String upTo, boolean shouldRetry) {

@@ -142,14 +142,13 @@ final class CommandRun {
    */
   private void writeInput(Process process) {
     Thread writer =
-        new Thread(
-            () -> {
-              try (OutputStream in = process.getOutputStream()) {
-                in.write(input);
-              } catch (IOException unread) {
-                // The command has exited or closed its input.
-              }
-            });
+        new Thread(() -> {
+          try (OutputStream in = process.getOutputStream()) {
+            in.write(input);
+          } catch (IOException unread) {
+            // The command has exited or closed its input.
+          }
+        });
     writer.setDaemon(true);
     writer.start();
   }

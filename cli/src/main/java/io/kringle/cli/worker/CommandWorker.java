@@ -286,14 +286,13 @@ public final class CommandWorker {
             .post(path)
             .body(body)
             .exchangeAsync()
-            .whenComplete(
-                (response, failure) -> {
-                  if (response == null || response.status() >= 500 || response.status() == 429) {
-                    AFTER_BACKOFF.execute(() -> send(path, body));
-                  } else if (response.status() != 204 && response.status() != 404) {
-                    rejected(path, response.problem());
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              if (response == null || response.status() >= 500 || response.status() == 429) {
+                AFTER_BACKOFF.execute(() -> send(path, body));
+              } else if (response.status() != 204 && response.status() != 404) {
+                rejected(path, response.problem());
+              }
+            });
   }
 
   /** Reports a result that the node rejects, such as an oversized one, as a failure. */

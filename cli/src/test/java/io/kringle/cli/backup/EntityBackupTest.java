@@ -150,9 +150,8 @@ final class EntityBackupTest {
             .of(ACCOUNT)
             .ref(keys.get(random.nextInt(keys.size())))
             .tell(order)
-            .thenRun(
-                () ->
-                    node.clock().after(Duration.ofMillis(10), () -> keepTransferring(node, keys)));
+            .thenRun(() ->
+                node.clock().after(Duration.ofMillis(10), () -> keepTransferring(node, keys)));
   }
 
   @Test

@@ -56,10 +56,9 @@ final class RestoredHeadersTest {
         .await();
     before.topics().publish("orders", new byte[0], HEADERS).await();
     KringleQueue<String> mails = before.tasks().queue("mails", String.class);
-    mails.work(
-        mail -> {
-          throw new NonRetryableException("no mailbox");
-        });
+    mails.work(mail -> {
+      throw new NonRetryableException("no mailbox");
+    });
     String id = mails.enqueue("hello", TaskOptions.DEFAULT.headers(HEADERS)).await().id();
     before.sagas().saga("trip", String.class).start("t1", "Rome", HEADERS).await();
     original.run(Duration.ofSeconds(10));

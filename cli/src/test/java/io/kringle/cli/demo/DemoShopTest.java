@@ -17,19 +17,17 @@ final class DemoShopTest {
       shop.open();
 
       Await.await()
-          .untilAsserted(
-              () -> {
-                assertThat(node.store().get("shop/orders/1").await().version()).isPositive();
-                assertThat(node.topics().describe("orders").await())
-                    .hasValueSatisfying(topic -> assertThat(topic.messages()).isPositive());
-                assertThat(node.tasks().queues().await())
-                    .extracting(QueueStatus::name)
-                    .contains("receipts", "reports", "deliveries");
-                assertThat(node.leases().status("bookkeeper").await()).isPresent();
-                assertThat(node.sagas().names().await()).contains("checkout");
-                assertThat(node.caches().list("prices").await())
-                    .anyMatch(cache -> cache.hits() > 0);
-              });
+          .untilAsserted(() -> {
+            assertThat(node.store().get("shop/orders/1").await().version()).isPositive();
+            assertThat(node.topics().describe("orders").await())
+                .hasValueSatisfying(topic -> assertThat(topic.messages()).isPositive());
+            assertThat(node.tasks().queues().await())
+                .extracting(QueueStatus::name)
+                .contains("receipts", "reports", "deliveries");
+            assertThat(node.leases().status("bookkeeper").await()).isPresent();
+            assertThat(node.sagas().names().await()).contains("checkout");
+            assertThat(node.caches().list("prices").await()).anyMatch(cache -> cache.hits() > 0);
+          });
     }
   }
 }

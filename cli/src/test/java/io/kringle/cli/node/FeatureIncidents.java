@@ -156,11 +156,10 @@ final class FeatureIncidents {
       AtomicBoolean hasBegun = new AtomicBoolean();
       var unused =
           queue(worker)
-              .work(
-                  task -> {
-                    hasBegun.set(true);
-                    worker.clock().sleep(Duration.ofHours(1));
-                  });
+              .work(task -> {
+                hasBegun.set(true);
+                worker.clock().sleep(Duration.ofHours(1));
+              });
       ring.await(hasBegun::get, MINUTE);
       ring.crash(ring.size() - 1);
     }

@@ -43,11 +43,10 @@ class RingStatusTest {
       assertThat(statusAfterAWhile(ring).exitCode()).isEqualTo(Exit.DONE);
 
       RingJson.Ring joined =
-          RingPages.join(
-              after -> {
-                after.ifPresent(second -> ring.crash(1));
-                return page(ring, after);
-              });
+          RingPages.join(after -> {
+            after.ifPresent(second -> ring.crash(1));
+            return page(ring, after);
+          });
 
       assertThat(RingStatus.of(joined).exitCode()).isEqualTo(Exit.FAILED);
     }
@@ -94,9 +93,8 @@ class RingStatusTest {
       RingStatus status = statusAfterAWhile(ring);
 
       assertThat(List.of(status.problems(), status.risks(), status.warnings()))
-          .allSatisfy(
-              lines ->
-                  assertThat(lines).isNotEmpty().allMatch(line -> Finding.of(line).isPresent()));
+          .allSatisfy(lines ->
+              assertThat(lines).isNotEmpty().allMatch(line -> Finding.of(line).isPresent()));
       assertThat(StatusCommand.format(status))
           .containsPattern("(?m)^help: .*docs/reference/troubleshooting.md#node-down$")
           .containsOnlyOnce("#arc-degraded");

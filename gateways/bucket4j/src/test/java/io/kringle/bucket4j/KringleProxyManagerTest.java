@@ -63,9 +63,8 @@ final class KringleProxyManagerTest {
   private static CompletableFuture<Integer> drain(AsyncBucketProxy bucket, int taken) {
     return bucket
         .tryConsume(1)
-        .thenCompose(
-            admitted ->
-                admitted ? drain(bucket, taken + 1) : CompletableFuture.completedFuture(taken));
+        .thenCompose(admitted ->
+            admitted ? drain(bucket, taken + 1) : CompletableFuture.completedFuture(taken));
   }
 
   @Test

@@ -84,18 +84,17 @@ final class AccessCheck {
     String token = values.get(0).substring(SCHEME.length()).strip();
     return authenticator
         .authenticate(token, request.from())
-        .handle(
-            (verdict, failure) -> {
-              if (failure != null) {
-                throw new ProblemException(
-                        503,
-                        "cannot verify the token, because the nodes that store it are unavailable;"
-                            + " retry later, or use this node's own token, from the file"
-                            + " admin-token in its data directory")
-                    .header(TokenJson.UNVERIFIED_HEADER, "true");
-              }
-              return granted(failures.recordIfFailed(PROTOCOL, request.from(), token, verdict));
-            });
+        .handle((verdict, failure) -> {
+          if (failure != null) {
+            throw new ProblemException(
+                    503,
+                    "cannot verify the token, because the nodes that store it are unavailable;"
+                        + " retry later, or use this node's own token, from the file"
+                        + " admin-token in its data directory")
+                .header(TokenJson.UNVERIFIED_HEADER, "true");
+          }
+          return granted(failures.recordIfFailed(PROTOCOL, request.from(), token, verdict));
+        });
   }
 
   private static Grant granted(Verdict verdict) {
@@ -120,11 +119,10 @@ final class AccessCheck {
   private static CompletionStage<Response> enter(
       Route route, Request request, Function<Request, CompletionStage<Response>> handler) {
     CompletionStage<Response> result =
-        Responses.catching(
-            () -> {
-              route.permission().check(request, route.path());
-              return handler.apply(request);
-            });
+        Responses.catching(() -> {
+          route.permission().check(request, route.path());
+          return handler.apply(request);
+        });
     return route.isAudited()
         ? result
             .exceptionally(Responses::failure)

@@ -60,17 +60,16 @@ public final class HttpFrontend implements Frontend {
     HttpSettings settings = context.http().get();
     return CompletableFuture.completedFuture(settings)
         .thenCompose(same -> listen(context, settings))
-        .handle(
-            (server, failure) -> {
-              if (failure != null) {
-                Throwable cause = ProblemException.unwrap(failure);
-                throw new IllegalStateException(
-                    "cannot serve HTTP on %s:%d (--http, kringle.http): %s"
-                        .formatted(settings.host(), settings.port(), ListenFailures.explain(cause)),
-                    cause);
-              }
-              return Optional.of(server);
-            });
+        .handle((server, failure) -> {
+          if (failure != null) {
+            Throwable cause = ProblemException.unwrap(failure);
+            throw new IllegalStateException(
+                "cannot serve HTTP on %s:%d (--http, kringle.http): %s"
+                    .formatted(settings.host(), settings.port(), ListenFailures.explain(cause)),
+                cause);
+          }
+          return Optional.of(server);
+        });
   }
 
   private static CompletionStage<Server> listen(FrontendContext context, HttpSettings settings) {
@@ -104,19 +103,18 @@ public final class HttpFrontend implements Frontend {
             new BodyReader(HeapShares.HTTP_BODIES.bytes()),
             slots);
     return HttpServer.start(at, limits, tls, new HttpGateway(shared, browsers, access))
-        .thenApply(
-            server -> {
-              shared
-                  .links()
-                  .open(
-                      new LinkedGateway(
-                          StreamRegistry.of(shared),
-                          tls.isPresent(),
-                          settings.host(),
-                          server.address()));
-              return new Running(server, slots, StreamRegistry.of(shared), tls)
-                  .withMeters(context.node().meters());
-            });
+        .thenApply(server -> {
+          shared
+              .links()
+              .open(
+                  new LinkedGateway(
+                      StreamRegistry.of(shared),
+                      tls.isPresent(),
+                      settings.host(),
+                      server.address()));
+          return new Running(server, slots, StreamRegistry.of(shared), tls)
+              .withMeters(context.node().meters());
+        });
   }
 
   /**

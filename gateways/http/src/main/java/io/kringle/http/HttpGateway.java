@@ -66,11 +66,10 @@ final class HttpGateway implements RequestHandler {
     long begin = System.nanoTime();
     return Responses.catching(() -> route(head, body, thread, from))
         .exceptionally(Responses::failure)
-        .thenApply(
-            response -> {
-              timer.record(head, response, System.nanoTime() - begin);
-              return browsers.addHeaders(head, response);
-            });
+        .thenApply(response -> {
+          timer.record(head, response, System.nanoTime() - begin);
+          return browsers.addHeaders(head, response);
+        });
   }
 
   private CompletionStage<Response> route(

@@ -28,11 +28,10 @@ record RequestSpans(ObservationRegistry registry) {
     Observation span = start(route, request);
     return Responses.catching(() -> handler.apply(request.within(span)))
         .exceptionally(Responses::failure)
-        .thenApply(
-            response -> {
-              request.thread().execute(() -> stop(span, response.status()));
-              return response;
-            });
+        .thenApply(response -> {
+          request.thread().execute(() -> stop(span, response.status()));
+          return response;
+        });
   }
 
   private Observation start(Route route, Request request) {

@@ -177,11 +177,8 @@ final class TlsHttpTest {
           .hasMessageContaining(key.toString())
           .hasMessageNotContaining("\n");
     }
-    assertThatThrownBy(
-            () ->
-                Kringle.builder()
-                    .set("http-gateway.tls.key", files.key().toString())
-                    .startAndWait())
+    assertThatThrownBy(() ->
+            Kringle.builder().set("http-gateway.tls.key", files.key().toString()).startAndWait())
         .hasMessageContaining("kringle.http-gateway.tls.certificates and key must be set together");
   }
 }

@@ -46,9 +46,8 @@ final class TokenAccessTest {
     Request request = gateway.request("GET " + target, body);
     request.http().headers().add("Authorization", List.of(authorization));
     Route built =
-        route.to(
-            (admitted, name) ->
-                Responses.ok(CompletableFuture.completedFuture(admitted.caller().name())));
+        route.to((admitted, name) ->
+            Responses.ok(CompletableFuture.completedFuture(admitted.caller().name())));
     return new Reply(
         Await.join(
             Responses.catching(() -> access.admit(built, request, built.handler()))

@@ -85,17 +85,15 @@ public final class KringleLockProvider implements ExtensibleLockProvider {
     var unused =
         node.store()
             .get(key(lock))
-            .thenCompose(
-                entry ->
-                    entry.value().filter(value -> Arrays.equals(value, owner)).isPresent()
-                        ? end(lock, entry.version(), earliest).thenApply(WriteResult::written)
-                        : CompletableFuture.completedFuture(true))
-            .whenComplete(
-                (isFree, failure) -> {
-                  if ((failure != null || !isFree) && ClockProvider.now().isBefore(latest)) {
-                    node.clock().after(RETRY_DELAY, () -> free(lock, owner, earliest, latest));
-                  }
-                });
+            .thenCompose(entry ->
+                entry.value().filter(value -> Arrays.equals(value, owner)).isPresent()
+                    ? end(lock, entry.version(), earliest).thenApply(WriteResult::written)
+                    : CompletableFuture.completedFuture(true))
+            .whenComplete((isFree, failure) -> {
+              if ((failure != null || !isFree) && ClockProvider.now().isBefore(latest)) {
+                node.clock().after(RETRY_DELAY, () -> free(lock, owner, earliest, latest));
+              }
+            });
   }
 
   private static WriteResult await(LockConfiguration lock, KringleFuture<WriteResult> write) {

@@ -168,9 +168,8 @@ final class AwkwardValuesTest {
               Stream.of(type.getDeclaredMethods()), Stream.of(type.getConstructors()))
           .filter(each -> Modifier.isPublic(type.getModifiers() & each.getModifiers()))
           .filter(AwkwardValuesTest::isTyped)
-          .map(
-              each ->
-                  type.getSimpleName() + "." + (each instanceof Method ? each.getName() : "new"))
+          .map(each ->
+              type.getSimpleName() + "." + (each instanceof Method ? each.getName() : "new"))
           .forEach(typed::add);
     }
     typed.removeIf(method -> WITHOUT_PATH.stream().anyMatch(method::matches));

@@ -145,12 +145,11 @@ final class EarlyPhaseTest {
   private ConfigurableApplicationContext run(
       Consumer<ApplicationContext> use, String... dependencies) {
     return Applications.of(CachingTest.Application.class, CachingTest.Catalog.class, Echo.class)
-        .initializers(
-            (GenericApplicationContext context) ->
-                context.registerBean(
-                    Early.class,
-                    () -> new Early(() -> use.accept(context)),
-                    (BeanDefinition definition) -> definition.setDependsOn(dependencies)))
+        .initializers((GenericApplicationContext context) ->
+            context.registerBean(
+                Early.class,
+                () -> new Early(() -> use.accept(context)),
+                (BeanDefinition definition) -> definition.setDependsOn(dependencies)))
         .run();
   }
 

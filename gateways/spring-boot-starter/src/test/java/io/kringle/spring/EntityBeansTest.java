@@ -65,11 +65,10 @@ class EntityBeansTest {
     }
 
     private static Behavior<Greet> behavior(String key) {
-      return Behaviors.receiveMessage(
-          greet -> {
-            greet.replyTo().tell(greet.greeting() + ", " + key);
-            return Behaviors.same();
-          });
+      return Behaviors.receiveMessage(greet -> {
+        greet.replyTo().tell(greet.greeting() + ", " + key);
+        return Behaviors.same();
+      });
     }
   }
 

@@ -27,46 +27,42 @@ final class ExecutorShutdownTest {
 
   @Test
   void theNodeOutlivesAPoolThatAwaitsTermination() {
-    assertJobUnlocks(
-        () -> {
-          ThreadPoolTaskScheduler pool =
-              new ThreadPoolTaskScheduler() {
-                private static final long serialVersionUID = 1;
+    assertJobUnlocks(() -> {
+      ThreadPoolTaskScheduler pool =
+          new ThreadPoolTaskScheduler() {
+            private static final long serialVersionUID = 1;
 
-                @Override
-                public void shutdown() {
-                  awaited.complete(null);
-                  super.shutdown();
-                }
-              };
-          pool.setWaitForTasksToCompleteOnShutdown(true);
-          return pool;
-        });
+            @Override
+            public void shutdown() {
+              awaited.complete(null);
+              super.shutdown();
+            }
+          };
+      pool.setWaitForTasksToCompleteOnShutdown(true);
+      return pool;
+    });
   }
 
   /** Spring Boot uses this scheduler for virtual threads. */
   @Test
   void theNodeOutlivesASchedulerWithAThreadForEachJob() {
-    assertJobUnlocks(
-        () ->
-            new SimpleAsyncTaskScheduler() {
-              private static final long serialVersionUID = 1;
+    assertJobUnlocks(() ->
+        new SimpleAsyncTaskScheduler() {
+          private static final long serialVersionUID = 1;
 
-              @Override
-              public void close() {
-                awaited.complete(null);
-                super.close();
-              }
-            });
+          @Override
+          public void close() {
+            awaited.complete(null);
+            super.close();
+          }
+        });
   }
 
   private void assertJobUnlocks(Supplier<TaskScheduler> scheduler) {
     ConfigurableApplicationContext context =
         Applications.of()
-            .initializers(
-                beans ->
-                    ((GenericApplicationContext) beans)
-                        .registerBean(TaskScheduler.class, scheduler))
+            .initializers(beans ->
+                ((GenericApplicationContext) beans).registerBean(TaskScheduler.class, scheduler))
             .run("--spring.lifecycle.timeout-per-shutdown-phase=2m");
     KringleLockProvider locks = new KringleLockProvider(context.getBean(Kringle.class));
     AtomicReference<SimpleLock> held = new AtomicReference<>();

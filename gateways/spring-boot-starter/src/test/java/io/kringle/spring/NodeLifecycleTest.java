@@ -42,13 +42,12 @@ final class NodeLifecycleTest {
     @Override
     public void register(Kringle node) {
       events.add(earlyWrite.toCompletableFuture().isDone() ? "registered late" : "registered");
-      oven.handle(
-          dough -> {
-            events.add("baking");
-            release.join();
-            events.add("baked");
-            return dough;
-          });
+      oven.handle(dough -> {
+        events.add("baking");
+        release.join();
+        events.add("baked");
+        return dough;
+      });
     }
 
     @Override
@@ -192,21 +191,18 @@ final class NodeLifecycleTest {
           }
         };
 
-    assertThatThrownBy(
-            () ->
-                Applications.of()
-                    .initializers(
-                        beans -> beans.getBeanFactory().registerSingleton("failing", failing))
-                    .run())
+    assertThatThrownBy(() ->
+            Applications.of()
+                .initializers(beans -> beans.getBeanFactory().registerSingleton("failing", failing))
+                .run())
         .hasRootCauseMessage("no flour");
     assertThat(Await.join(joined).ended().toCompletableFuture()).isCompleted();
   }
 
   @Test
   void aNodeThatCannotJoinFailsTheApplication() {
-    assertThatThrownBy(
-            () ->
-                Applications.of().run("--kringle.seeds=127.0.0.1:1", "--kringle.start-timeout=100"))
+    assertThatThrownBy(() ->
+            Applications.of().run("--kringle.seeds=127.0.0.1:1", "--kringle.start-timeout=100"))
         .hasCauseInstanceOf(KringleException.class);
   }
 

@@ -35,14 +35,13 @@ final class OptionalRingTest {
         await()
             .until(() -> catalog.plain("key", runs::incrementAndGet) < runs.incrementAndGet() - 1);
         await()
-            .until(
-                () ->
-                    member
-                        .members()
-                        .clients()
-                        .await()
-                        .toString()
-                        .contains(context.getBean(Kringle.class).id()));
+            .until(() ->
+                member
+                    .members()
+                    .clients()
+                    .await()
+                    .toString()
+                    .contains(context.getBean(Kringle.class).id()));
       }
     }
   }

@@ -132,9 +132,8 @@ class SessionFlowsApplication {
 
   @Bean
   SecurityFilterChain security(HttpSecurity http) throws Exception {
-    return http.authorizeHttpRequests(
-            requests ->
-                requests.requestMatchers("/account").authenticated().anyRequest().permitAll())
+    return http.authorizeHttpRequests(requests ->
+            requests.requestMatchers("/account").authenticated().anyRequest().permitAll())
         .formLogin(Customizer.withDefaults())
         .sessionManagement(sessions -> sessions.maximumSessions(1))
         .build();
@@ -218,11 +217,10 @@ class SessionFlowsApplication {
     void fillCartLater(HttpServletRequest request, HttpServletResponse response) {
       HttpSession session = request.getSession();
       AsyncContext async = request.startAsync(request, response);
-      async.start(
-          () -> {
-            session.setAttribute("cart", new AtomicInteger(3));
-            async.dispatch("/visits");
-          });
+      async.start(() -> {
+        session.setAttribute("cart", new AtomicInteger(3));
+        async.dispatch("/visits");
+      });
     }
 
     @GetMapping("/renew/unflushed")
@@ -238,18 +236,17 @@ class SessionFlowsApplication {
       HttpServletRequest later = (HttpServletRequest) async.getRequest();
       // The delay lets the filters return first.
       CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS)
-          .execute(
-              () -> {
-                try {
-                  switch (change) {
-                    case "set" -> later.getSession().setAttribute("cart", new AtomicInteger(3));
-                    case "add" -> add(later.getSession());
-                    default -> later.changeSessionId();
-                  }
-                } finally {
-                  async.complete();
-                }
-              });
+          .execute(() -> {
+            try {
+              switch (change) {
+                case "set" -> later.getSession().setAttribute("cart", new AtomicInteger(3));
+                case "add" -> add(later.getSession());
+                default -> later.changeSessionId();
+              }
+            } finally {
+              async.complete();
+            }
+          });
     }
 
     @GetMapping("/keep")

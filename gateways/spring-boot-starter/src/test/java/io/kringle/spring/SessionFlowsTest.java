@@ -80,14 +80,13 @@ final class SessionFlowsTest {
   @Test
   void flashedValidationErrorsAreShownOnce() {
     assertThat(
-            compare(
-                site -> {
-                  Site.Browser browser = site.new Browser();
-                  browser.post("/signup", "email=no&name=1&age=3&book=no");
-                  browser.get("/signup", "/signup");
-                  browser.post("/signup", "age=old");
-                  browser.get("/signup");
-                }))
+            compare(site -> {
+              Site.Browser browser = site.new Browser();
+              browser.post("/signup", "email=no&name=1&age=3&book=no");
+              browser.get("/signup", "/signup");
+              browser.post("/signup", "age=old");
+              browser.get("/signup");
+            }))
         .containsSubsequence(
             "200 [DecimalMin, Email, ISBN, Pattern]", "200 none", "200 [typeMismatch]");
   }
@@ -119,12 +118,9 @@ final class SessionFlowsTest {
     try (var instance =
         application()
             .sources(SharedSessions.class)
-            .initializers(
-                context ->
-                    context.addBeanFactoryPostProcessor(
-                        beans ->
-                            ((BeanDefinitionRegistry) beans)
-                                .removeBeanDefinition("errorPageCustomizer")))
+            .initializers(context ->
+                context.addBeanFactoryPostProcessor(beans ->
+                    ((BeanDefinitionRegistry) beans).removeBeanDefinition("errorPageCustomizer")))
             .run()) {
       Site site = new Site(List.of(instance));
       site.new Browser().get("/cart", "/renew/unflushed", "/cart");
@@ -137,26 +133,24 @@ final class SessionFlowsTest {
   @Test
   void anAsynchronousRequestThatCompletesOnAnotherThreadKeepsItsChanges() {
     assertThat(
-            compare(
-                site -> {
-                  for (String change : List.of("set", "add", "renew")) {
-                    site.new Browser().get("/cart", "/complete?change=" + change, "/cart");
-                  }
-                  site.new Browser().get("/complete?change=set", "/cart");
-                }))
+            compare(site -> {
+              for (String change : List.of("set", "add", "renew")) {
+                site.new Browser().get("/cart", "/complete?change=" + change, "/cart");
+              }
+              site.new Browser().get("/complete?change=set", "/cart");
+            }))
         .containsSubsequence("200 xxxx", "200 xxx", "200 xx", "200 xxxx");
   }
 
   @Test
   void anAttributeThatIsSetAfterItsRequestIsKept() {
     assertThat(
-            compare(
-                site -> {
-                  Site.Browser browser = site.new Browser();
-                  browser.get("/keep");
-                  SessionFlowsApplication.kept.setAttribute("cart", new AtomicInteger(3));
-                  browser.get("/cart");
-                }))
+            compare(site -> {
+              Site.Browser browser = site.new Browser();
+              browser.get("/keep");
+              SessionFlowsApplication.kept.setAttribute("cart", new AtomicInteger(3));
+              browser.get("/cart");
+            }))
         .endsWith("200 xxxx");
   }
 
@@ -173,13 +167,12 @@ final class SessionFlowsTest {
   @Test
   void concurrentLoginsPassALimitOfOneSessionAsOnTomcat() {
     assertThat(
-            compare(
-                site -> {
-                  Runnable login = () -> site.new Browser().logIn("/strict/login", "twin");
-                  var other = CompletableFuture.runAsync(login, task -> new Thread(task).start());
-                  login.run();
-                  Await.join(other);
-                }))
+            compare(site -> {
+              Runnable login = () -> site.new Browser().logIn("/strict/login", "twin");
+              var other = CompletableFuture.runAsync(login, task -> new Thread(task).start());
+              login.run();
+              Await.join(other);
+            }))
         .containsExactly("302 /", "302 /");
   }
 
@@ -204,48 +197,45 @@ final class SessionFlowsTest {
   @Test
   void aLoginReturnsToTheSavedRequestAfterAWrongPassword() {
     assertThat(
-            compare(
-                site -> {
-                  Site.Browser browser = site.new Browser();
-                  browser.get("/cart", "/account");
-                  browser.post("/login", "username=ada&password=wrong");
-                  browser.logIn("/login", "ada");
-                  browser.get("/account", "/cart");
-                  browser.post("/logout", "");
-                  browser.get("/account");
-                }))
+            compare(site -> {
+              Site.Browser browser = site.new Browser();
+              browser.get("/cart", "/account");
+              browser.post("/login", "username=ada&password=wrong");
+              browser.logIn("/login", "ada");
+              browser.get("/account", "/cart");
+              browser.post("/logout", "");
+              browser.get("/account");
+            }))
         .containsSubsequence("302 /account", "200 ada", "200 xx", "302 /login");
   }
 
   @Test
   void aUserWhoHasLoggedOutCanLogInAgainDespiteALimitOfOneSession() {
     assertThat(
-            compare(
-                site -> {
-                  Site.Browser laptop = site.new Browser();
-                  Site.Browser phone = site.new Browser();
-                  laptop.logIn("/strict/login", "grace");
-                  laptop.get("/renew");
-                  phone.logIn("/strict/login", "grace");
-                  laptop.post("/strict/logout", "");
-                  phone.logIn("/strict/login", "grace");
-                  phone.get("/account");
-                }))
+            compare(site -> {
+              Site.Browser laptop = site.new Browser();
+              Site.Browser phone = site.new Browser();
+              laptop.logIn("/strict/login", "grace");
+              laptop.get("/renew");
+              phone.logIn("/strict/login", "grace");
+              laptop.post("/strict/logout", "");
+              phone.logIn("/strict/login", "grace");
+              phone.get("/account");
+            }))
         .containsSubsequence("302 /", "302 /refused", "302 /", "200 grace");
   }
 
   @Test
   void aSecondLoginEndsTheFirst() {
     assertThat(
-            compare(
-                site -> {
-                  Site.Browser laptop = site.new Browser();
-                  Site.Browser phone = site.new Browser();
-                  laptop.logIn("/login", "edsger");
-                  phone.logIn("/login", "edsger");
-                  phone.get("/account");
-                  laptop.get("/account", "/account");
-                }))
+            compare(site -> {
+              Site.Browser laptop = site.new Browser();
+              Site.Browser phone = site.new Browser();
+              laptop.logIn("/login", "edsger");
+              phone.logIn("/login", "edsger");
+              phone.get("/account");
+              laptop.get("/account", "/account");
+            }))
         .endsWith("302 /login");
   }
 

@@ -127,11 +127,10 @@ final class TransactionalCachingTest {
   }
 
   private void rollBack(Runnable body) {
-    transactions.executeWithoutResult(
-        status -> {
-          body.run();
-          status.setRollbackOnly();
-        });
+    transactions.executeWithoutResult(status -> {
+      body.run();
+      status.setRollbackOnly();
+    });
   }
 
   @Test
@@ -157,14 +156,13 @@ final class TransactionalCachingTest {
 
   @Test
   void aWriteLastsOnlyIfItsTransactionCommits() {
-    WRITES.forEach(
-        (name, write) -> {
-          stock.clear();
-          rollBack(() -> write.accept(stock));
-          assertThat(cached()).as(name).isNull();
-          commit(() -> write.accept(stock));
-          assertThat(cached()).as(name).isEqualTo(99);
-        });
+    WRITES.forEach((name, write) -> {
+      stock.clear();
+      rollBack(() -> write.accept(stock));
+      assertThat(cached()).as(name).isNull();
+      commit(() -> write.accept(stock));
+      assertThat(cached()).as(name).isEqualTo(99);
+    });
   }
 
   /** Returns a step that completes the method's future with 99 on another thread. */
@@ -205,11 +203,10 @@ final class TransactionalCachingTest {
     Stock methods = context.getBean(Stock.class);
     for (var eviction :
         List.<UnaryOperator<CompletableFuture<Integer>>>of(methods::remove, methods::removeAll)) {
-      commit(
-          () -> {
-            call(eviction).run();
-            CompletableFuture.runAsync(() -> stock.put("k", 10)).join();
-          });
+      commit(() -> {
+        call(eviction).run();
+        CompletableFuture.runAsync(() -> stock.put("k", 10)).join();
+      });
       assertThat(cached()).isNull();
     }
   }
@@ -229,29 +226,27 @@ final class TransactionalCachingTest {
   @Test
   void onlyTheTransactionSeesItsPutBeforeTheCommit() {
     stock.put("k", 10);
-    rollBack(
-        () -> {
-          stock.put("k", 99);
-          assertThat(cached()).isEqualTo(99);
-          assertThat(cachedForOthers()).isEqualTo(10);
-        });
+    rollBack(() -> {
+      stock.put("k", 99);
+      assertThat(cached()).isEqualTo(99);
+      assertThat(cachedForOthers()).isEqualTo(10);
+    });
     assertThat(cached()).isEqualTo(10);
   }
 
   @Test
   void changingAKeyOrAValueAfterItsWriteDoesNotChangeTheCache() {
-    commit(
-        () -> {
-          List<String> key = new ArrayList<>(List.of("key"));
-          List<String> value = new ArrayList<>(List.of("public"));
-          stock.put(key, value);
-          stock.evict("k");
-          stock.putIfAbsent("k", value);
-          value.add("secret");
-          key.add("changed");
-          stock.get("k", () -> value).add("read");
-          assertThat(stock.get("k").get()).isEqualTo(List.of("public"));
-        });
+    commit(() -> {
+      List<String> key = new ArrayList<>(List.of("key"));
+      List<String> value = new ArrayList<>(List.of("public"));
+      stock.put(key, value);
+      stock.evict("k");
+      stock.putIfAbsent("k", value);
+      value.add("secret");
+      key.add("changed");
+      stock.get("k", () -> value).add("read");
+      assertThat(stock.get("k").get()).isEqualTo(List.of("public"));
+    });
     assertThat(stock.get("k").get()).isEqualTo(List.of("public"));
     assertThat(stock.get(new ArrayList<>(List.of("key"))).get()).isEqualTo(List.of("public"));
   }
@@ -265,46 +260,42 @@ final class TransactionalCachingTest {
 
   @Test
   void anEvictionAlsoRemovesWhatOthersLoadedBeforeTheCommit() {
-    EVICTIONS.forEach(
-        (name, eviction) -> {
-          commit(
-              () -> {
-                eviction.accept(stock);
-                CompletableFuture.runAsync(() -> stock.put("k", 10)).join();
-                assertThat(cached()).as(name).isNull();
-                assertThat(stock.get("k", () -> 99)).as(name).isEqualTo(99);
-                assertThat(cachedForOthers()).as(name).isEqualTo(10);
-              });
-          assertThat(cached()).as(name).isNull();
-        });
+    EVICTIONS.forEach((name, eviction) -> {
+      commit(() -> {
+        eviction.accept(stock);
+        CompletableFuture.runAsync(() -> stock.put("k", 10)).join();
+        assertThat(cached()).as(name).isNull();
+        assertThat(stock.get("k", () -> 99)).as(name).isEqualTo(99);
+        assertThat(cachedForOthers()).as(name).isEqualTo(10);
+      });
+      assertThat(cached()).as(name).isNull();
+    });
   }
 
   @Test
   void anEvictionInACallbackOfTheCommitTakesEffect() {
     stock.put("k", 10);
-    commit(
-        () -> {
-          stock.put("other", 1);
-          TransactionSynchronizationManager.registerSynchronization(
-              new TransactionSynchronization() {
-                @Override
-                public void afterCommit() {
-                  stock.evict("k");
-                }
-              });
-        });
+    commit(() -> {
+      stock.put("other", 1);
+      TransactionSynchronizationManager.registerSynchronization(
+          new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+              stock.evict("k");
+            }
+          });
+    });
     assertThat(cached()).isNull();
   }
 
   @Test
   void aTransactionWithTooManyKeysClearsTheCacheInstead() {
     stock.put("k", 10);
-    commit(
-        () -> {
-          for (int key = 0; key < 20_000; key++) {
-            stock.put(key, key);
-          }
-        });
+    commit(() -> {
+      for (int key = 0; key < 20_000; key++) {
+        stock.put(key, key);
+      }
+    });
     assertThat(cached()).isNull();
     assertThat(stock.get(19_999)).isNull();
   }

@@ -273,9 +273,8 @@ enum TypedPath {
         case CALL_RESPONSE_ASYNC ->
             service.handleAsync((request, call) -> CompletableFuture.completedFuture(value));
         default ->
-            service.handleAsync(
-                (request, call) ->
-                    CompletableFuture.failedFuture(new ServiceException("e", value)));
+            service.handleAsync((request, call) ->
+                CompletableFuture.failedFuture(new ServiceException("e", value)));
       }
       return service
           .call(KEY, "", PATIENT)
@@ -306,12 +305,11 @@ enum TypedPath {
           .saga(name, String.class)
           .start(KEY, "")
           .thenCompose(started -> node.sagas().saga(name, String.class).outcome(KEY, MINUTE))
-          .thenAccept(
-              status -> {
-                if (!received.isDone()) {
-                  throw new IllegalStateException(status.toString());
-                }
-              });
+          .thenAccept(status -> {
+            if (!received.isDone()) {
+              throw new IllegalStateException(status.toString());
+            }
+          });
     }
   }
 }

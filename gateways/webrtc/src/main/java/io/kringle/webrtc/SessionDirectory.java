@@ -33,40 +33,36 @@ record SessionDirectory(KringleStore store) {
   CompletionStage<Optional<SessionAddress>> claim(String peer, SessionAddress session) {
     return store
         .get(PREFIX + peer)
-        .thenCompose(
-            entry ->
-                replace(entry, session)
-                    .thenApply(
-                        result -> {
-                          if (!result.written()) {
-                            throw new ProblemException(
-                                503, "this peer's registration has just changed; register again");
-                          }
-                          return address(entry);
-                        }));
+        .thenCompose(entry ->
+            replace(entry, session)
+                .thenApply(result -> {
+                  if (!result.written()) {
+                    throw new ProblemException(
+                        503, "this peer's registration has just changed; register again");
+                  }
+                  return address(entry);
+                }));
   }
 
   /** Extends the lifetime of a session's record; false if another session has superseded it. */
   CompletionStage<Boolean> renew(String peer, SessionAddress session) {
     return store
         .get(PREFIX + peer)
-        .thenCompose(
-            entry ->
-                address(entry).orElse(session).equals(session)
-                    ? replace(entry, session).thenApply(result -> true)
-                    : completedFuture(false));
+        .thenCompose(entry ->
+            address(entry).orElse(session).equals(session)
+                ? replace(entry, session).thenApply(result -> true)
+                : completedFuture(false));
   }
 
   /** Removes a session's record in the background. If that fails, the record expires. */
   void release(String peer, SessionAddress session) {
     store
         .get(PREFIX + peer)
-        .thenAccept(
-            entry -> {
-              if (address(entry).equals(Optional.of(session))) {
-                store.deleteIfVersion(entry.key(), entry.version());
-              }
-            });
+        .thenAccept(entry -> {
+          if (address(entry).equals(Optional.of(session))) {
+            store.deleteIfVersion(entry.key(), entry.version());
+          }
+        });
   }
 
   private CompletionStage<WriteResult> replace(StoreEntry entry, SessionAddress session) {

@@ -51,14 +51,13 @@ final class SignalOutbox {
     }
     return (previous == null ? CompletableFuture.<Void>completedFuture(null) : previous)
         .thenCompose(turn -> delivery.apply(number))
-        .whenComplete(
-            (done, failure) -> {
-              synchronized (this) {
-                pending--;
-                last.remove(peer, ended);
-              }
-              ended.complete(null);
-            });
+        .whenComplete((done, failure) -> {
+          synchronized (this) {
+            pending--;
+            last.remove(peer, ended);
+          }
+          ended.complete(null);
+        });
   }
 
   private void admit() {

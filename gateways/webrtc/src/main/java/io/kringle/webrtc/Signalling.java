@@ -126,40 +126,37 @@ final class Signalling {
 
   /** Registers the peer of a session. A failure ends the session. */
   CompletionStage<Void> register(WebRtcJson.Proof proof) {
-    return registrations.count(
-        () -> {
-          BrowserSession session = session(proof.session());
-          if (session.isChallengeUsed.getAndSet(true)) {
-            throw new ProblemException(409, "this session's challenge has been answered already");
-          }
-          Optional<String> peer = PeerKeys.verify(proof, session.challenge);
-          if (peer.isEmpty()) {
-            close(session);
-            throw new ProblemException(
-                403, "the signature does not match this session's challenge and the P-256 key");
-          }
-          return claim(session, peer.get());
-        });
+    return registrations.count(() -> {
+      BrowserSession session = session(proof.session());
+      if (session.isChallengeUsed.getAndSet(true)) {
+        throw new ProblemException(409, "this session's challenge has been answered already");
+      }
+      Optional<String> peer = PeerKeys.verify(proof, session.challenge);
+      if (peer.isEmpty()) {
+        close(session);
+        throw new ProblemException(
+            403, "the signature does not match this session's challenge and the P-256 key");
+      }
+      return claim(session, peer.get());
+    });
   }
 
   private CompletionStage<Void> claim(BrowserSession session, String peer) {
     Delivery superseded = new Delivery(session.address.mailbox(), 0, Optional.empty());
     return directory()
         .claim(peer, session.address)
-        .thenAccept(
-            previous -> {
-              session.peer = Optional.of(peer);
-              confirm(session, peer);
-              // If this notice is lost, the next renewal of the previous session ends it.
-              previous.ifPresent(address -> deliver(address, superseded));
-            })
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                close(session);
-              }
-              releaseIfClosed(session);
-            });
+        .thenAccept(previous -> {
+          session.peer = Optional.of(peer);
+          confirm(session, peer);
+          // If this notice is lost, the next renewal of the previous session ends it.
+          previous.ifPresent(address -> deliver(address, superseded));
+        })
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            close(session);
+          }
+          releaseIfClosed(session);
+        });
   }
 
   private void confirm(BrowserSession session, String peer) {
@@ -182,15 +179,14 @@ final class Signalling {
     scheduleRenewal(session.secret);
     directory()
         .renew(peer, session.address)
-        .thenAccept(
-            isCurrent -> {
-              if (isCurrent) {
-                confirm(session, peer);
-                releaseIfClosed(session);
-              } else {
-                supersede(session);
-              }
-            });
+        .thenAccept(isCurrent -> {
+          if (isCurrent) {
+            confirm(session, peer);
+            releaseIfClosed(session);
+          } else {
+            supersede(session);
+          }
+        });
   }
 
   private void supersede(BrowserSession session) {
@@ -208,18 +204,17 @@ final class Signalling {
    * @param thread encrypts the signal, which the node's event loop should not
    */
   CompletionStage<Void> send(WebRtcJson.Outgoing outgoing, Executor thread) {
-    return signals.count(
-        () -> {
-          BrowserSession session = session(outgoing.session());
-          String from =
-              session.peer.orElseThrow(
-                  () -> new ProblemException(409, "register this session before sending signals"));
-          var signal = Optional.of(new WebRtcJson.Signal(from, outgoing.data()));
-          String sender = session.address.mailbox();
-          return session.outbox.send(
-              outgoing.to(),
-              sequence -> forward(outgoing.to(), new Delivery(sender, sequence, signal), thread));
-        });
+    return signals.count(() -> {
+      BrowserSession session = session(outgoing.session());
+      String from =
+          session.peer.orElseThrow(
+              () -> new ProblemException(409, "register this session before sending signals"));
+      var signal = Optional.of(new WebRtcJson.Signal(from, outgoing.data()));
+      String sender = session.address.mailbox();
+      return session.outbox.send(
+          outgoing.to(),
+          sequence -> forward(outgoing.to(), new Delivery(sender, sequence, signal), thread));
+    });
   }
 
   private CompletionStage<Void> forward(String peer, Delivery delivery, Executor thread) {
@@ -229,17 +224,16 @@ final class Signalling {
         .thenComposeAsync(
             found -> deliver(found.orElseThrow(() -> new ProblemException(404, unknown)), delivery),
             thread)
-        .thenAccept(
-            receipt -> {
-              if (receipt.equals(DeliveryResult.FULL.name())) {
-                throw new ProblemException(
-                    429, "the peer " + peer + " does not read its signals; retry later");
-              }
-              if (!receipt.equals(DeliveryResult.QUEUED.name())) {
-                throw new ProblemException(
-                    503, "the peer " + peer + " has lost its node, and may reconnect; retry later");
-              }
-            });
+        .thenAccept(receipt -> {
+          if (receipt.equals(DeliveryResult.FULL.name())) {
+            throw new ProblemException(
+                429, "the peer " + peer + " does not read its signals; retry later");
+          }
+          if (!receipt.equals(DeliveryResult.QUEUED.name())) {
+            throw new ProblemException(
+                503, "the peer " + peer + " has lost its node, and may reconnect; retry later");
+          }
+        });
   }
 
   /** Returns the name of the receipt. If the node is gone, its neighbour gets the request. */
@@ -247,12 +241,11 @@ final class Signalling {
     return node.services()
         .askId(to.node(), SERVICE, to.encrypt(delivery), config.deliveryTimeout())
         .thenApply(response -> new String(response, US_ASCII))
-        .exceptionallyCompose(
-            thrown ->
-                ProblemException.unwrap(thrown) instanceof KringleException failure
-                        && failure.kind() == KringleException.Kind.NO_SERVICE
-                    ? CompletableFuture.completedFuture(DeliveryResult.ABSENT.name())
-                    : CompletableFuture.failedFuture(thrown));
+        .exceptionallyCompose(thrown ->
+            ProblemException.unwrap(thrown) instanceof KringleException failure
+                    && failure.kind() == KringleException.Kind.NO_SERVICE
+                ? CompletableFuture.completedFuture(DeliveryResult.ABSENT.name())
+                : CompletableFuture.failedFuture(thrown));
   }
 
   private DeliveryResult receive(byte[] request) {

@@ -124,12 +124,11 @@ public final class WebRtcRoutes implements RouteProvider {
     int capacity = Math.min(MAX_QUEUED_SIGNALS, slot.bytes() / MAX_SIGNAL_BYTES);
     BrowserSession session =
         signalling.open(new EventQueue(Math.max(MIN_QUEUED_SIGNALS, capacity)));
-    slot.onShutdown(
-        () -> {
-          session.isMoving = true;
-          session.events.end(EndedJson.NODE_STOPS);
-          signalling.close(session);
-        });
+    slot.onShutdown(() -> {
+      session.isMoving = true;
+      session.events.end(EndedJson.NODE_STOPS);
+      signalling.close(session);
+    });
     byte[] first =
         QueuedEvent.json("challenge", new WebRtcJson.Challenge(session.secret, session.challenge));
     Runnable release =

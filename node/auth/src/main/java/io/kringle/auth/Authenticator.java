@@ -141,20 +141,19 @@ public final class Authenticator {
     }
     String reason = "the token is unknown, revoked or expired";
     return verify(claim.get())
-        .thenCompose(
-            issued -> {
-              Optional<Grant> grant = unexpired(issued);
-              if (grant.isPresent()) {
-                return CompletableFuture.completedFuture(new Verdict.Accepted(grant.get()));
-              }
-              if (rejected.add(claim.get().text())) {
-                failures.count(from);
-              }
-              return tokens
-                  .get()
-                  .isLost(claim.get())
-                  .thenApply(isLost -> new Verdict.Rejected(isLost ? Verdict.LOST : reason));
-            });
+        .thenCompose(issued -> {
+          Optional<Grant> grant = unexpired(issued);
+          if (grant.isPresent()) {
+            return CompletableFuture.completedFuture(new Verdict.Accepted(grant.get()));
+          }
+          if (rejected.add(claim.get().text())) {
+            failures.count(from);
+          }
+          return tokens
+              .get()
+              .isLost(claim.get())
+              .thenApply(isLost -> new Verdict.Rejected(isLost ? Verdict.LOST : reason));
+        });
   }
 
   private boolean wasValid(Claim claim) {

@@ -105,12 +105,11 @@ public final class ClientAuthenticator {
         var unusedOutage =
             authenticator
                 .isStillValid(grant)
-                .thenAccept(
-                    isValid -> {
-                      if (!isValid) {
-                        end(grant);
-                      }
-                    });
+                .thenAccept(isValid -> {
+                  if (!isValid) {
+                    end(grant);
+                  }
+                });
       }
     }
   }

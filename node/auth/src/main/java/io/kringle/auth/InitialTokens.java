@@ -127,15 +127,14 @@ public final class InitialTokens {
   public CompletionStage<Void> storeIn(KringleStore store) {
     return CompletableFuture.allOf(
         tokens.stream()
-            .map(
-                token ->
-                    store
-                        .put(
-                            Tokens.KEY_PREFIX + token.grant().id(),
-                            token.toBytes(),
-                            WriteCondition.ABSENT,
-                            Optional.empty())
-                        .toCompletableFuture())
+            .map(token ->
+                store
+                    .put(
+                        Tokens.KEY_PREFIX + token.grant().id(),
+                        token.toBytes(),
+                        WriteCondition.ABSENT,
+                        Optional.empty())
+                    .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
   }
 }

@@ -37,10 +37,9 @@ final class LocalToken {
     Token token =
         Token.parse(Files.readString(file, US_ASCII).strip())
             .filter(found -> found.id().equals(Token.LOCAL))
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        file + " contains no valid token; delete it to have a new one created"));
+            .orElseThrow(() ->
+                new IOException(
+                    file + " contains no valid token; delete it to have a new one created"));
     Grant everything =
         new Grant(
             Token.LOCAL, NAME, EnumSet.of(Role.ADMIN), Grant.ALL, Grant.ALL, Optional.empty());

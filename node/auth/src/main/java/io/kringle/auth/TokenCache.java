@@ -51,14 +51,13 @@ final class TokenCache {
       latest.put(id, new Lookup(now, result, last(id)));
     }
     ring.apply(id)
-        .whenComplete(
-            (found, failure) -> {
-              if (failure == null) {
-                result.complete(found);
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((found, failure) -> {
+          if (failure == null) {
+            result.complete(found);
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
     return result.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 

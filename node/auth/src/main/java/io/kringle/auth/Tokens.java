@@ -121,31 +121,28 @@ public final class Tokens {
         InitialTokens.isInitial(id)
             ? markRevoked(id)
             : store.delete(KEY_PREFIX + id).thenApply(WriteResult::written);
-    return existed.thenApply(
-        result -> {
-          recent.invalidate(id);
-          return result;
-        });
+    return existed.thenApply(result -> {
+      recent.invalidate(id);
+      return result;
+    });
   }
 
   private CompletionStage<Boolean> markRevoked(String id) {
     return read(id)
-        .thenCompose(
-            found ->
-                found.isPresent()
-                    ? store.put(KEY_PREFIX + id, REVOKED).thenApply(written -> true)
-                    : CompletableFuture.completedFuture(false));
+        .thenCompose(found ->
+            found.isPresent()
+                ? store.put(KEY_PREFIX + id, REVOKED).thenApply(written -> true)
+                : CompletableFuture.completedFuture(false));
   }
 
   /** Lists tokens, ordered by id. */
   public CompletionStage<Page> list(Optional<String> after) {
     return store
         .scan(after, KEY_PREFIX, PAGE_SIZE)
-        .thenApply(
-            page ->
-                new Page(
-                    page.entries().stream().flatMap(entry -> parse(entry).stream()).toList(),
-                    page.next()));
+        .thenApply(page ->
+            new Page(
+                page.entries().stream().flatMap(entry -> parse(entry).stream()).toList(),
+                page.next()));
   }
 
   /** A node serves requests while it is still storing its initial tokens. */

@@ -29,11 +29,10 @@ final class VerifiedClaims implements TokenSource {
   public CompletableFuture<Optional<IssuedToken>> verify(Claim claim) {
     return cache
         .find(claim.text())
-        .thenApply(
-            found -> {
-              found.ifPresent(any -> remember(claim));
-              return found;
-            });
+        .thenApply(found -> {
+          found.ifPresent(any -> remember(claim));
+          return found;
+        });
   }
 
   /** Keeps the first claim, so that rechecks share one entry of the cache. */

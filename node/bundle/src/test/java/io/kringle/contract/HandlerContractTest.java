@@ -42,11 +42,10 @@ final class HandlerContractTest {
   /** Saga steps over HTTP do not exist: a saga is defined by Java code. */
   static Stream<Arguments> cells() {
     return Stream.of(Place.values())
-        .flatMap(
-            place ->
-                Stream.of(WorkKind.values())
-                    .filter(kind -> kind != WorkKind.SAGA_STEP || place != Place.HTTP)
-                    .map(kind -> Arguments.of(kind, place)));
+        .flatMap(place ->
+            Stream.of(WorkKind.values())
+                .filter(kind -> kind != WorkKind.SAGA_STEP || place != Place.HTTP)
+                .map(kind -> Arguments.of(kind, place)));
   }
 
   private Action succeed(String job) {
@@ -120,10 +119,9 @@ final class HandlerContractTest {
               });
       List<String> jobs =
           IntStream.range(0, 3 * WorkKind.CONCURRENCY).mapToObj(i -> "job" + i).toList();
-      jobs.forEach(
-          job -> {
-            var unused = kind.submit(stage.caller(), job, ONCE);
-          });
+      jobs.forEach(job -> {
+        var unused = kind.submit(stage.caller(), job, ONCE);
+      });
       stage.await(hasBegun::get);
       stage.start(kind, ONCE, this::succeed);
 
@@ -152,11 +150,10 @@ final class HandlerContractTest {
 
       // Over HTTP, the node ends the stream of a consumer that is stuck, and tells it why.
       boolean isDisconnected = kind == WorkKind.MESSAGE && place == Place.HTTP;
-      stage.await(
-          () ->
-              isDisconnected
-                  ? !handled.isEmpty()
-                  : !findings(stage, Finding.HANDLER_STALLED).isEmpty());
+      stage.await(() ->
+          isDisconnected
+              ? !handled.isEmpty()
+              : !findings(stage, Finding.HANDLER_STALLED).isEmpty());
       Duration named = stage.now();
       stage.await(() -> stage.now().minus(named).toSeconds() >= 2);
       List<String> jobs = IntStream.range(0, 12).mapToObj(i -> "later" + i).toList();

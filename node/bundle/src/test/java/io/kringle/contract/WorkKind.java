@@ -74,12 +74,11 @@ enum WorkKind {
     @Override
     void register(Kringle node, Limits limits, Consumer<String> handler, Runnable onCancel) {
       service(node)
-          .handle(
-              (job, call) -> {
-                var unused = call.cancelled().thenRun(onCancel);
-                handler.accept(job);
-                return job;
-              });
+          .handle((job, call) -> {
+            var unused = call.cancelled().thenRun(onCancel);
+            handler.accept(job);
+            return job;
+          });
     }
 
     @Override

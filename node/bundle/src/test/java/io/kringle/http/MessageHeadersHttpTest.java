@@ -98,13 +98,11 @@ final class MessageHeadersHttpTest extends GatewayFixture {
             "the maximum is 4096",
             "traceparent=1",
             "W3C");
-    reasons.forEach(
-        (headers, reason) -> {
-          HttpResponse<String> response =
-              send(post("/v1/topics/refused", "Kringle-Headers", headers));
-          assertProblem(response, 400);
-          assertThat(response.body()).contains(reason);
-        });
+    reasons.forEach((headers, reason) -> {
+      HttpResponse<String> response = send(post("/v1/topics/refused", "Kringle-Headers", headers));
+      assertProblem(response, 400);
+      assertThat(response.body()).contains(reason);
+    });
     assertThat(node.topics().describe("refused").await()).isEmpty();
   }
 

@@ -104,14 +104,13 @@ final class MetricsTest extends GatewayFixture {
     String metrics = scrape();
     Map<String, String> families = families(metrics);
     assertThat(families).hasSizeGreaterThan(60);
-    families.forEach(
-        (name, type) -> {
-          assertThat(metrics).contains("# HELP " + name + " ");
-          assertThat(name).matches("[a-z][a-z0-9_]*");
-          assertThat(name.endsWith("_total")).as(name).isEqualTo(type.equals("counter"));
-          assertThat(name).doesNotMatch(".*_(count|sum|bucket|gauge|counter|histogram)");
-          assertThat(name.split("_")).as(name).doesNotContainAnyElementsOf(NO_UNITS);
-        });
+    families.forEach((name, type) -> {
+      assertThat(metrics).contains("# HELP " + name + " ");
+      assertThat(name).matches("[a-z][a-z0-9_]*");
+      assertThat(name.endsWith("_total")).as(name).isEqualTo(type.equals("counter"));
+      assertThat(name).doesNotMatch(".*_(count|sum|bucket|gauge|counter|histogram)");
+      assertThat(name.split("_")).as(name).doesNotContainAnyElementsOf(NO_UNITS);
+    });
     assertThat(metrics.lines().filter(line -> line.matches("# HELP \\S+ *"))).isEmpty();
   }
 

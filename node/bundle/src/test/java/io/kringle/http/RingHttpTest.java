@@ -192,17 +192,16 @@ final class RingHttpTest extends GatewayFixture {
           node.store()
               .get("any")
               .onLoop()
-              .thenRun(
-                  () -> {
-                    boolean isLoop = Thread.currentThread() != test;
-                    if (isLoop) {
-                      held.countDown();
-                    }
-                    called.countDown();
-                    if (isLoop) {
-                      awaitUninterruptibly(over);
-                    }
-                  });
+              .thenRun(() -> {
+                boolean isLoop = Thread.currentThread() != test;
+                if (isLoop) {
+                  held.countDown();
+                }
+                called.countDown();
+                if (isLoop) {
+                  awaitUninterruptibly(over);
+                }
+              });
       awaitUninterruptibly(called);
     }
   }

@@ -95,22 +95,21 @@ class RouteLookupTest {
   private static RouteTable routes(String... templates) {
     return new RouteTable(
         Stream.of(templates)
-            .map(
-                template ->
-                    new Route(
-                        "test",
-                        HttpMethod.GET,
-                        new PathTemplate(template),
-                        "",
-                        RouteTable.ROUTES.get(0).signature(),
-                        List.of(),
-                        Permission.NONE,
-                        Optional.empty(),
-                        false,
-                        false,
-                        request -> {
-                          throw new AssertionError("not called");
-                        }))
+            .map(template ->
+                new Route(
+                    "test",
+                    HttpMethod.GET,
+                    new PathTemplate(template),
+                    "",
+                    RouteTable.ROUTES.get(0).signature(),
+                    List.of(),
+                    Permission.NONE,
+                    Optional.empty(),
+                    false,
+                    false,
+                    request -> {
+                      throw new AssertionError("not called");
+                    }))
             .toList());
   }
 
@@ -147,10 +146,9 @@ class RouteLookupTest {
   @Test
   void handlerArityMustMatchPathVariables() {
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                RouteBuilder.get("test", "/v1/kv/{key}", Role.READ, "")
-                    .to(request -> new CompletableFuture<>()))
+        .isThrownBy(() ->
+            RouteBuilder.get("test", "/v1/kv/{key}", Role.READ, "")
+                .to(request -> new CompletableFuture<>()))
         .withMessageContaining("has 1 variables, but its handler takes 0");
   }
 }

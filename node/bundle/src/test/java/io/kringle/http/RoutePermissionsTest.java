@@ -312,10 +312,9 @@ class RoutePermissionsTest {
   @Test
   void aRouteCannotIgnoreTheNameInItsPath() {
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                RouteBuilder.delete("test", "/v1/queues/{queue:NAME}", Role.ADMIN, "")
-                    .scope(Scope.HANDLER));
+        .isThrownBy(() ->
+            RouteBuilder.delete("test", "/v1/queues/{queue:NAME}", Role.ADMIN, "")
+                .scope(Scope.HANDLER));
   }
 
   /** Not even in a node that lets every caller in. */

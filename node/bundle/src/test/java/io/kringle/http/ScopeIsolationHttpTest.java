@@ -206,18 +206,16 @@ final class ScopeIsolationHttpTest {
     /** A node that has just started a singleton becomes a candidate again only after a while. */
     void awaitCandidates() {
       Await.await()
-          .until(
-              () ->
-                  node.singletons().list(PREFIX, "", OWN.size()).await().stream()
-                      .allMatch(singleton -> singleton.candidates() == 1));
+          .until(() ->
+              node.singletons().list(PREFIX, "", OWN.size()).await().stream()
+                  .allMatch(singleton -> singleton.candidates() == 1));
     }
 
     private void awaitListed(String topic) {
       Await.await()
-          .until(
-              () ->
-                  node.topics().list(topic, "").await().topics().stream()
-                      .anyMatch(listed -> listed.name().equals(topic)));
+          .until(() ->
+              node.topics().list(topic, "").await().topics().stream()
+                  .anyMatch(listed -> listed.name().equals(topic)));
     }
 
     private void register(String name) {

@@ -150,10 +150,9 @@ final class TokenScopeHttpTest {
       assertThat(send(root, "POST", "/v1/topics/" + topic, "x").statusCode()).isEqualTo(202);
     }
     Await.await()
-        .untilAsserted(
-            () ->
-                assertThat(send(root, "GET", "/v1/topics?prefix=de", "").body())
-                    .contains("demo", SECRET));
+        .untilAsserted(() ->
+            assertThat(send(root, "GET", "/v1/topics?prefix=de", "").body())
+                .contains("demo", SECRET));
     assertThat(send(limited, "GET", "/v1/topics", "").statusCode()).isEqualTo(403);
     assertThat(send(limited, "GET", "/v1/topics?prefix=de", "").body())
         .contains("demo")

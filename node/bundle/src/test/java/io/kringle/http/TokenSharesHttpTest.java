@@ -95,17 +95,16 @@ final class TokenSharesHttpTest {
     GatewayCallers callers = node.feature(GatewayCallers.class);
 
     Await.await()
-        .until(
-            () -> {
-              var response = sendAsync(admin, method, path, body);
-              boolean isCharged = false;
-              while (!isCharged && !response.isDone()) {
-                isCharged = !callers.tokenOf(resource).isEmpty();
-                Thread.onSpinWait();
-              }
-              assertThat(Await.join(response).statusCode()).isBetween(200, 204);
-              return isCharged;
-            });
+        .until(() -> {
+          var response = sendAsync(admin, method, path, body);
+          boolean isCharged = false;
+          while (!isCharged && !response.isDone()) {
+            isCharged = !callers.tokenOf(resource).isEmpty();
+            Thread.onSpinWait();
+          }
+          assertThat(Await.join(response).statusCode()).isBetween(200, 204);
+          return isCharged;
+        });
 
     Await.await().until(callers::isIdle);
   }

@@ -37,11 +37,10 @@ final class UnfinishedWorkTest {
     return node.services()
         .service("pay", byte[].class, byte[].class)
         .call("ann", new byte[0], CallOptions.timeout(within).idempotencyKey(name))
-        .handle(
-            (answer, failure) ->
-                failure instanceof KringleException known
-                    ? known.kind().name()
-                    : new String(answer, UTF_8));
+        .handle((answer, failure) ->
+            failure instanceof KringleException known
+                ? known.kind().name()
+                : new String(answer, UTF_8));
   }
 
   private void addMail() {

@@ -70,10 +70,9 @@ class AwaitTest {
     ArithmeticException thrown = new ArithmeticException("of the application");
     KringleFuture<Void> derived =
         node.health()
-            .thenRun(
-                () -> {
-                  throw thrown;
-                });
+            .thenRun(() -> {
+              throw thrown;
+            });
 
     assertThatThrownBy(derived::await).isSameAs(thrown);
   }

@@ -32,14 +32,12 @@ final class BeforeJoinTest {
             Kringle.builder()
                 .seeds(first.endpoint())
                 .replicas(1)
-                .beforeJoin(
-                    node -> {
-                      assertThat(Await.join(first.members().list(Await.LIMIT)).reports())
-                          .hasSize(1);
-                      String id = node.id();
-                      node.services().service("echo").handle((request, context) -> request);
-                      node.tasks().queue("q", String.class).work(task -> tasks.add(task + id));
-                    })
+                .beforeJoin(node -> {
+                  assertThat(Await.join(first.members().list(Await.LIMIT)).reports()).hasSize(1);
+                  String id = node.id();
+                  node.services().service("echo").handle((request, context) -> request);
+                  node.tasks().queue("q", String.class).work(task -> tasks.add(task + id));
+                })
                 .beforeJoin(node -> stages.add(node.topics().subscribe("news", messages::add)))
                 .startAndWait()) {
       assertThat(Await.join(first.services().askId(second.id(), "echo", new byte[3], Await.LIMIT)))
@@ -60,29 +58,26 @@ final class BeforeJoinTest {
     try (Kringle node =
         Kringle.builder()
             .set("start-timeout", "5s")
-            .beforeJoin(
-                joining -> {
-                  joining.tasks().queue("q", String.class).work(tasks::add);
-                  calls.add(joining.store().put("key", "early").toCompletableFuture());
-                  calls.add(
-                      joining
-                          .leases()
-                          .tryAcquire("lease", Duration.ofMinutes(1))
-                          .toCompletableFuture());
-                  calls.add(
-                      CompletableFuture.supplyAsync(
-                          () -> joining.store().get("key").await(),
-                          task -> new Thread(task).start()));
-                  Await.join(
-                      CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
-                          .exceptionally(failure -> null));
-                })
+            .beforeJoin(joining -> {
+              joining.tasks().queue("q", String.class).work(tasks::add);
+              calls.add(joining.store().put("key", "early").toCompletableFuture());
+              calls.add(
+                  joining
+                      .leases()
+                      .tryAcquire("lease", Duration.ofMinutes(1))
+                      .toCompletableFuture());
+              calls.add(
+                  CompletableFuture.supplyAsync(
+                      () -> joining.store().get("key").await(), task -> new Thread(task).start()));
+              Await.join(
+                  CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+                      .exceptionally(failure -> null));
+            })
             .startAndWait()) {
       assertThat(calls)
-          .allSatisfy(
-              call ->
-                  assertThatThrownBy(call::join)
-                      .hasMessageContainingAll("has been waiting", "after startAndWait()"));
+          .allSatisfy(call ->
+              assertThatThrownBy(call::join)
+                  .hasMessageContainingAll("has been waiting", "after startAndWait()"));
       assertThat(Await.join(node.store().get("key")).value()).isEmpty();
       Await.join(node.tasks().queue("q", String.class).enqueue("task"));
       assertThat(Await.next(tasks)).isEqualTo("task");
@@ -91,15 +86,13 @@ final class BeforeJoinTest {
 
   @Test
   void beforeJoinCallbackThatBlocksOnNodeFailsStart() {
-    assertThatThrownBy(
-            () ->
-                Kringle.builder()
-                    .beforeJoin(
-                        node -> {
-                          stages.add(node.store().get("key"));
-                          stages.get(0).toCompletableFuture().join();
-                        })
-                    .startAndWait())
+    assertThatThrownBy(() ->
+            Kringle.builder()
+                .beforeJoin(node -> {
+                  stages.add(node.store().get("key"));
+                  stages.get(0).toCompletableFuture().join();
+                })
+                .startAndWait())
         .isInstanceOfSatisfying(
             KringleException.class,
             failure -> assertThat(failure.kind()).isEqualTo(KringleException.Kind.CANNOT_START))

@@ -52,20 +52,16 @@ final class CallbackExecutorTest {
       List<CompletableFuture<String>> replies =
           IntStream.range(0, 40)
               .mapToObj(i -> "key " + i)
-              .map(
-                  key ->
-                      node.store()
-                          .get(key)
-                          .thenApply(
-                              absent ->
-                                  node.store()
-                                      .updateText(key, text -> Update.set("value"))
-                                      .thenCompose(
-                                          written ->
-                                              reader.call(
-                                                  key, key, CallOptions.timeout(Await.LIMIT)))
-                                      .await())
-                          .toCompletableFuture())
+              .map(key ->
+                  node.store()
+                      .get(key)
+                      .thenApply(absent ->
+                          node.store()
+                              .updateText(key, text -> Update.set("value"))
+                              .thenCompose(written ->
+                                  reader.call(key, key, CallOptions.timeout(Await.LIMIT)))
+                              .await())
+                      .toCompletableFuture())
               .toList();
 
       Await.join(CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new)));

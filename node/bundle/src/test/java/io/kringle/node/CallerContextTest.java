@@ -112,11 +112,10 @@ final class CallerContextTest {
                     .thenApply(result -> result.entry().text().orElseThrow()),
         "transact",
             key ->
-                store.transactAndGet(
-                    transaction -> {
-                      transaction.put(key, "");
-                      return context();
-                    }),
+                store.transactAndGet(transaction -> {
+                  transaction.put(key, "");
+                  return context();
+                }),
         "loader",
             key ->
                 node.caches()
@@ -138,32 +137,30 @@ final class CallerContextTest {
   @Test
   void eachFunctionSeesTheContextOfItsOwnCallerAndNoOther() {
     paths()
-        .forEach(
-            (path, start) -> {
-              for (int round = 0; round < 20; round++) {
-                String key = path + round;
-                CompletionStage<String> ann = as("ann", () -> start.apply(key + "a"));
-                CompletionStage<String> nobody = start.apply(key + "n");
-                CompletionStage<String> bob = as("bob", () -> start.apply(key + "b"));
+        .forEach((path, start) -> {
+          for (int round = 0; round < 20; round++) {
+            String key = path + round;
+            CompletionStage<String> ann = as("ann", () -> start.apply(key + "a"));
+            CompletionStage<String> nobody = start.apply(key + "n");
+            CompletionStage<String> bob = as("bob", () -> start.apply(key + "b"));
 
-                assertThat(Stream.of(ann, nobody, bob).map(Await::join))
-                    .as(path)
-                    .containsExactly("ann ann ann", "null null null", "bob bob bob");
-              }
-            });
+            assertThat(Stream.of(ann, nobody, bob).map(Await::join))
+                .as(path)
+                .containsExactly("ann ann ann", "null null null", "bob bob bob");
+          }
+        });
   }
 
   @Test
   void whatAHandlerLeavesOnItsThreadDoesNotReachTheNextCall() {
     KringleService<String, String> service =
         node.services().service("sloppy", String.class, String.class);
-    service.handle(
-        request -> {
-          String found = TENANT.get() + " " + MDC.get("user");
-          TENANT.set(request);
-          MDC.put("user", request);
-          return found;
-        });
+    service.handle(request -> {
+      String found = TENANT.get() + " " + MDC.get("user");
+      TENANT.set(request);
+      MDC.put("user", request);
+      return found;
+    });
 
     assertThat(
             IntStream.range(0, 50)

@@ -68,14 +68,12 @@ class ClientGateTest {
     List<String> lines = new ArrayList<>();
     SCHEMA
         .types()
-        .forEach(
-            (number, type) -> {
-              if (SCHEMA.isAllowedFromClients(type)) {
-                String condition =
-                    SCHEMA.isAllowedFromAllClients(type) ? " (from all clients)" : "";
-                lines.add(number + " " + type.getSimpleName() + condition);
-              }
-            });
+        .forEach((number, type) -> {
+          if (SCHEMA.isAllowedFromClients(type)) {
+            String condition = SCHEMA.isAllowedFromAllClients(type) ? " (from all clients)" : "";
+            lines.add(number + " " + type.getSimpleName() + condition);
+          }
+        });
     if ("write".equals(System.getProperty("kringle.golden"))) {
       Files.write(file, lines);
     }

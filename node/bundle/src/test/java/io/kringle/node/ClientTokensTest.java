@@ -80,11 +80,10 @@ class ClientTokensTest {
             .get(0)
             .services()
             .service("slow")
-            .handleAsync(
-                (request, context) -> {
-                  handled.complete(null);
-                  return response;
-                });
+            .handleAsync((request, context) -> {
+              handled.complete(null);
+              return response;
+            });
     try (service;
         Kringle client = ring.client("").tokenFile(file).startAndWait()) {
       var call = client.services().askId(client.id(), "slow", new byte[0], Await.LIMIT);

@@ -169,15 +169,14 @@ final class EmbeddedNodeTest {
       node.clock().after(Duration.ZERO, new CompletableFuture<>()::join);
       Thread main = Thread.currentThread();
       Thread daemon =
-          new Thread(
-              () -> {
-                await().until(() -> !main.isAlive());
-                // Without the node, the JVM would exit during this time.
-                await().pollDelay(Duration.ofSeconds(1)).until(() -> true);
-                node.store().put("key", "value").await();
-                System.out.println("alive after main");
-                node.close();
-              });
+          new Thread(() -> {
+            await().until(() -> !main.isAlive());
+            // Without the node, the JVM would exit during this time.
+            await().pollDelay(Duration.ofSeconds(1)).until(() -> true);
+            node.store().put("key", "value").await();
+            System.out.println("alive after main");
+            node.close();
+          });
       daemon.setDaemon(true);
       daemon.start();
     }

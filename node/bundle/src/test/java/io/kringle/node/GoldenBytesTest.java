@@ -57,12 +57,11 @@ class GoldenBytesTest {
   private List<String> everything() {
     List<String> lines = new ArrayList<>();
     new TreeMap<>(TYPES)
-        .forEach(
-            (number, type) -> {
-              if (Message.class.isAssignableFrom(type)) {
-                lines.addAll(lines(number, type));
-              }
-            });
+        .forEach((number, type) -> {
+          if (Message.class.isAssignableFrom(type)) {
+            lines.addAll(lines(number, type));
+          }
+        });
     return lines;
   }
 

@@ -56,19 +56,17 @@ final class KringleActorsTest {
 
   /** The actor runs each {@code Runnable}, and records all other messages. */
   private Behavior<Object> recorder() {
-    return Behaviors.setup(
-        context -> {
-          setups.add(KringleActors.of(node, context));
-          return Behaviors.receiveMessage(
-              message -> {
-                if (message instanceof Runnable action) {
-                  action.run();
-                } else {
-                  told.add(message);
-                }
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      setups.add(KringleActors.of(node, context));
+      return Behaviors.receiveMessage(message -> {
+        if (message instanceof Runnable action) {
+          action.run();
+        } else {
+          told.add(message);
+        }
+        return Behaviors.same();
+      });
+    });
   }
 
   @BeforeEach

@@ -61,11 +61,9 @@ class KringleTest {
     start(Kringle.builder().seeds(first.endpoint()));
     start(Kringle.builder().seeds(first.endpoint()));
     Await.await()
-        .until(
-            () ->
-                nodes.stream()
-                    .allMatch(
-                        node -> join(node.members().list(Await.LIMIT)).reports().size() == 3));
+        .until(() ->
+            nodes.stream()
+                .allMatch(node -> join(node.members().list(Await.LIMIT)).reports().size() == 3));
     return List.copyOf(nodes);
   }
 
@@ -215,10 +213,9 @@ class KringleTest {
     for (Kringle node : ring) {
       node.broadcasts().listen(message -> heard.add(node.id() + message.text()));
       node.broadcasts()
-          .listen(
-              message -> {
-                throw new IllegalStateException("out of order");
-              });
+          .listen(message -> {
+            throw new IllegalStateException("out of order");
+          });
     }
     ring.get(0).broadcasts().listen(message -> heard.add("closed")).close();
 
@@ -244,10 +241,9 @@ class KringleTest {
     asked
         .services()
         .service("broken")
-        .handleAsync(
-            (request, context) -> {
-              throw new IllegalStateException("out of order");
-            });
+        .handleAsync((request, context) -> {
+          throw new IllegalStateException("out of order");
+        });
 
     KringleServices services = ring.get(0).services();
     assertThat(join(services.askId(asked.id(), "who", new byte[0], Await.LIMIT)))
@@ -273,11 +269,10 @@ class KringleTest {
         .untilAsserted(() -> assertThat(join(node.store().get("kept")).text()).contains("yes"));
     assertThat(node.endpoint()).isEqualTo(endpoint);
     Await.await()
-        .until(
-            () -> {
-              join(node.topics().publish("t", "again"));
-              return "again".equals(heard.poll(200, TimeUnit.MILLISECONDS));
-            });
+        .until(() -> {
+          join(node.topics().publish("t", "again"));
+          return "again".equals(heard.poll(200, TimeUnit.MILLISECONDS));
+        });
   }
 
   @Test
@@ -419,10 +414,8 @@ class KringleTest {
     Kringle seed = start(Kringle.builder().listen(address));
 
     Await.await()
-        .untilAsserted(
-            () ->
-                assertThat(join(early.describe()).ringId())
-                    .isEqualTo(join(seed.describe()).ringId()));
+        .untilAsserted(() ->
+            assertThat(join(early.describe()).ringId()).isEqualTo(join(seed.describe()).ringId()));
     assertThat(join(early.store().put("key", "value")).written()).isTrue();
     assertThat(join(seed.store().get("key")).text()).contains("value");
   }
@@ -471,11 +464,10 @@ class KringleTest {
     CompletableFuture<Void> started = new CompletableFuture<>();
     node.services()
         .service("never")
-        .handleAsync(
-            (request, context) -> {
-              started.complete(null);
-              return new CompletableFuture<>();
-            });
+        .handleAsync((request, context) -> {
+          started.complete(null);
+          return new CompletableFuture<>();
+        });
     CompletionStage<byte[]> asked =
         node.services()
             .service("never")

@@ -138,14 +138,13 @@ class NodeStackTest {
   }
 
   private WriteOutcome put(int node, String key, String value) {
-    return await(
-        done ->
-            nodes
-                .get(node)
-                .stack
-                .layer(StoreLayer.class)
-                .store()
-                .put(key, Bytes.utf8(value), WriteCondition.NONE, done));
+    return await(done ->
+        nodes
+            .get(node)
+            .stack
+            .layer(StoreLayer.class)
+            .store()
+            .put(key, Bytes.utf8(value), WriteCondition.NONE, done));
   }
 
   @Test
@@ -207,25 +206,21 @@ class NodeStackTest {
     Map<Id, List<String>> heard = new HashMap<>();
     for (Node node : nodes) {
       heard.put(node.peer.id(), new ArrayList<>());
-      this.<TopicOperations.Subscription>await(
-          done ->
-              node.stack
-                  .layer(TopicsLayer.class)
-                  .topics()
-                  .subscribe(
-                      "news",
-                      event -> heard.get(node.peer.id()).add(event.payload().toUtf8()),
-                      done));
+      this.<TopicOperations.Subscription>await(done ->
+          node.stack
+              .layer(TopicsLayer.class)
+              .topics()
+              .subscribe(
+                  "news", event -> heard.get(node.peer.id()).add(event.payload().toUtf8()), done));
     }
 
-    this.<PublishResult>await(
-        done ->
-            nodes
-                .get(3)
-                .stack
-                .layer(TopicsLayer.class)
-                .topics()
-                .publish("news", Bytes.utf8("hello"), done));
+    this.<PublishResult>await(done ->
+        nodes
+            .get(3)
+            .stack
+            .layer(TopicsLayer.class)
+            .topics()
+            .publish("news", Bytes.utf8("hello"), done));
     simulation.run(Duration.ofSeconds(5));
 
     assertThat(heard.values()).allMatch(messages -> messages.equals(List.of("hello")));
@@ -235,23 +230,21 @@ class NodeStackTest {
   void anycastReturnsReplyOfAcceptingSubscriber() {
     ring(5);
     for (Node node : nodes) {
-      this.<TopicOperations.Subscription>await(
-          done ->
-              node.stack
-                  .layer(TopicsLayer.class)
-                  .topics()
-                  .subscribe("work", new Taker(node == nodes.get(2)), done));
+      this.<TopicOperations.Subscription>await(done ->
+          node.stack
+              .layer(TopicsLayer.class)
+              .topics()
+              .subscribe("work", new Taker(node == nodes.get(2)), done));
     }
 
     Bytes reply =
-        await(
-            done ->
-                nodes
-                    .get(4)
-                    .stack
-                    .layer(TopicsLayer.class)
-                    .topics()
-                    .anycast("work", Bytes.utf8("job"), AnycastOptions.DEFAULT, done));
+        await(done ->
+            nodes
+                .get(4)
+                .stack
+                .layer(TopicsLayer.class)
+                .topics()
+                .anycast("work", Bytes.utf8("job"), AnycastOptions.DEFAULT, done));
 
     assertThat(new String(reply.array(), StandardCharsets.UTF_8)).isEqualTo("done: job");
   }

@@ -117,9 +117,8 @@ class PublicRingTest {
       SigningKey key = NodeKeyFile.readOrCreate(data);
       long nonce =
           LongStream.iterate(1, next -> next + 1)
-              .filter(
-                  each ->
-                      ProofOfWork.id(key, each).toString().equals(node.id()) || each == 1_000_000)
+              .filter(each ->
+                  ProofOfWork.id(key, each).toString().equals(node.id()) || each == 1_000_000)
               .findFirst()
               .orElseThrow();
       assertThat(ProofOfWork.id(key, nonce)).hasToString(node.id());

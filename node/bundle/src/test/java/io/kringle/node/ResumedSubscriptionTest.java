@@ -45,12 +45,11 @@ class ResumedSubscriptionTest {
       CompletableFuture<Void> restart =
           ((LiveNode) client).supervisor.restart(() -> {}).toCompletableFuture();
       AtomicBoolean isReplaced = new AtomicBoolean();
-      simulation.watch(
-          (now, from, to, message) -> {
-            if (from.isClient() && restart.isDone() && !isReplaced.getAndSet(true)) {
-              simulation.setGrant(from.id(), Grant.NOTHING);
-            }
-          });
+      simulation.watch((now, from, to, message) -> {
+        if (from.isClient() && restart.isDone() && !isReplaced.getAndSet(true)) {
+          simulation.setGrant(from.id(), Grant.NOTHING);
+        }
+      });
       ring.run(LIMIT);
 
       assertThat(endings).containsExactly(KringleException.Kind.PERMISSION_DENIED);

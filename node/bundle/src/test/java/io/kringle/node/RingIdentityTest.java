@@ -143,13 +143,12 @@ final class RingIdentityTest {
     List<Boolean> validAtFounding = new CopyOnWriteArrayList<>();
 
     ((LiveNode) node)
-        .supervisor.restart(
-            () -> {
-              var unused =
-                  node.leases()
-                      .acquire("a", TTL, Await.LIMIT)
-                      .thenRun(() -> validAtFounding.add(lease.isValid()));
-            });
+        .supervisor.restart(() -> {
+          var unused =
+              node.leases()
+                  .acquire("a", TTL, Await.LIMIT)
+                  .thenRun(() -> validAtFounding.add(lease.isValid()));
+        });
 
     await().until(() -> !validAtFounding.isEmpty());
     assertThat(validAtFounding).containsExactly(false);
@@ -169,13 +168,11 @@ final class RingIdentityTest {
     Kringle leaver = start(builder);
     leaver.startLeave(true, Await.LIMIT).await();
     await()
-        .until(
-            () ->
-                leaver
-                    .leaveProgress()
-                    .handle(
-                        (now, closed) -> closed != null || now.state() == LeaveProgress.State.LEFT)
-                    .await());
+        .until(() ->
+            leaver
+                .leaveProgress()
+                .handle((now, closed) -> closed != null || now.state() == LeaveProgress.State.LEFT)
+                .await());
     leaver.close();
 
     assertThatThrownBy(() -> start(builder)).hasMessageContainingAll("has left", "left.txt");

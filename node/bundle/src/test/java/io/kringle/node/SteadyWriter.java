@@ -68,13 +68,12 @@ final class SteadyWriter {
   void checkNothingIsLost(String description) {
     assertThat(acknowledged).as(description).isNotEmpty();
     for (Kringle node : nodes) {
-      acknowledged.forEach(
-          (key, number) -> {
-            int value =
-                Integer.parseInt(
-                    eventually(() -> Await.join(node.store().get(key)).text().orElse("-1")));
-            assertThat(value).as("%s: %s", description, key).isBetween(number, tried.get(key));
-          });
+      acknowledged.forEach((key, number) -> {
+        int value =
+            Integer.parseInt(
+                eventually(() -> Await.join(node.store().get(key)).text().orElse("-1")));
+        assertThat(value).as("%s: %s", description, key).isBetween(number, tried.get(key));
+      });
       assertThat(eventually(() -> Await.join(node.store().put("last", "word")).written())).isTrue();
     }
   }

@@ -26,11 +26,10 @@ final class StopFromCallbackTest {
     Kringle node = start();
     KringleService<String, String> quit =
         node.services().service("quit", String.class, String.class);
-    quit.handle(
-        request -> {
-          node.close();
-          return "bye";
-        });
+    quit.handle(request -> {
+      node.close();
+      return "bye";
+    });
 
     assertThat(Await.join(quit.call("key", "now", CallOptions.timeout(Await.LIMIT))))
         .isEqualTo("bye");
@@ -69,11 +68,10 @@ final class StopFromCallbackTest {
       Kringle node = start();
       Runtime.getRuntime()
           .addShutdownHook(
-              new Thread(
-                  () -> {
-                    node.close();
-                    System.out.println("closed");
-                  }));
+              new Thread(() -> {
+                node.close();
+                System.out.println("closed");
+              }));
       if (arguments[0].equals("handler")) {
         node.clock().after(Duration.ZERO, () -> System.exit(0));
       } else {

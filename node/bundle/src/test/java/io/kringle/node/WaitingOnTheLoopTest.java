@@ -40,11 +40,10 @@ final class WaitingOnTheLoopTest {
         NODE.services()
             .onLoop()
             .service("action")
-            .handle(
-                (request, context) -> {
-                  thrown.complete(catchThrowable(action));
-                  return request;
-                });
+            .handle((request, context) -> {
+              thrown.complete(catchThrowable(action));
+              return request;
+            });
     Await.join(
         NODE.services()
             .service("action")
@@ -125,11 +124,10 @@ final class WaitingOnTheLoopTest {
                     later
                         .call("k" + i, new byte[0], CallOptions.timeout(Await.LIMIT))
                         .toCompletableFuture())
-                .thenRun(
-                    () -> {
-                      blocked.incrementAndGet();
-                      release.join();
-                    });
+                .thenRun(() -> {
+                  blocked.incrementAndGet();
+                  release.join();
+                });
       }
       response.complete(new byte[0]);
       Await.await().until(() -> blocked.get() == count);

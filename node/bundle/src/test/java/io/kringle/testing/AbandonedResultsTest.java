@@ -37,13 +37,12 @@ final class AbandonedResultsTest {
     Kringle worker = ring.node(1);
     KringleQueue<String> queue = worker.tasks().queue("jobs", String.class);
     List<String> events = new ArrayList<>();
-    queue.work(
-        task -> {
-          events.add("waits");
-          try (Lease lease = worker.leases().acquire("a", TTL, KringleLeases.FOREVER).await()) {
-            events.add("holds " + lease.name());
-          }
-        });
+    queue.work(task -> {
+      events.add("waits");
+      try (Lease lease = worker.leases().acquire("a", TTL, KringleLeases.FOREVER).await()) {
+        events.add("holds " + lease.name());
+      }
+    });
     queue.enqueue("job", TaskOptions.DEFAULT.timeout("2s")).await();
     ring.await(() -> events.size() == 2, TTL);
 

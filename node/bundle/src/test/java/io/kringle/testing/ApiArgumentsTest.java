@@ -92,18 +92,17 @@ class ApiArgumentsTest {
     KringleStore store = client.store();
     byte[] buffer = {0};
     ring.get(
-        store.transact(
-            transaction -> {
-              buffer[0] = 1;
-              transaction.put("1", buffer);
-              buffer[0] = 2;
-              transaction.put("2", buffer, LIMIT);
-              buffer[0] = 3;
-              transaction.update("3", old -> Update.set(buffer));
-              buffer[0] = 4;
-              transaction.map(store.map("map", byte[].class)).put("4", buffer);
-              buffer[0] = 0;
-            }),
+        store.transact(transaction -> {
+          buffer[0] = 1;
+          transaction.put("1", buffer);
+          buffer[0] = 2;
+          transaction.put("2", buffer, LIMIT);
+          buffer[0] = 3;
+          transaction.update("3", old -> Update.set(buffer));
+          buffer[0] = 4;
+          transaction.map(store.map("map", byte[].class)).put("4", buffer);
+          buffer[0] = 0;
+        }),
         LIMIT);
 
     assertThat(List.of("1", "2", "3", "map/4"))
@@ -142,9 +141,8 @@ class ApiArgumentsTest {
       return ring.get(
           calls
               .call(client, method, "key", UNPAIRED)
-              .handle(
-                  (value, thrown) ->
-                      thrown == null ? "OK " + value : ApiFailures.of(thrown).kind().name()),
+              .handle((value, thrown) ->
+                  thrown == null ? "OK " + value : ApiFailures.of(thrown).kind().name()),
           LIMIT);
     } catch (InvocationTargetException thrown) {
       return thrown.getCause() instanceof IllegalArgumentException
@@ -163,12 +161,11 @@ class ApiArgumentsTest {
             TaskOptions.DEFAULT::tenant);
 
     assertThat(options)
-        .allSatisfy(
-            option -> {
-              assertThat(option.apply("a\ud800\udc00")).isNotNull();
-              assertThatIllegalArgumentException()
-                  .isThrownBy(() -> option.apply(UNPAIRED))
-                  .withMessageContaining("unpaired surrogate");
-            });
+        .allSatisfy(option -> {
+          assertThat(option.apply("a\ud800\udc00")).isNotNull();
+          assertThatIllegalArgumentException()
+              .isThrownBy(() -> option.apply(UNPAIRED))
+              .withMessageContaining("unpaired surrogate");
+        });
   }
 }

@@ -130,11 +130,10 @@ final class ApiCalls {
   private Optional<Object[]> arguments(Method method, String text) {
     Object[] arguments =
         Arrays.stream(method.getParameters())
-            .flatMap(
-                each ->
-                    elements(each.getParameterizedType())
-                        .or(() -> ordinary(each.getType(), text))
-                        .stream())
+            .flatMap(each ->
+                elements(each.getParameterizedType())
+                    .or(() -> ordinary(each.getType(), text))
+                    .stream())
             .toArray();
     return Optional.of(arguments).filter(all -> all.length == method.getParameterCount());
   }

@@ -76,12 +76,11 @@ final class DeclaredValuesTest {
   @Test
   void aRequestCannotSmuggleFieldsIntoARecord() {
     service()
-        .handleAsync(
-            (request, call) ->
-                users
-                    .put("2", request)
-                    .thenCompose(put -> users.update("1", old -> Update.set(request)))
-                    .thenApply(updated -> request));
+        .handleAsync((request, call) ->
+            users
+                .put("2", request)
+                .thenCompose(put -> users.update("1", old -> Update.set(request)))
+                .thenApply(updated -> request));
 
     post("{'name':'eve','admin':true}");
 
@@ -110,13 +109,12 @@ final class DeclaredValuesTest {
     store("users/2", "{'name':'bob','note':null}");
 
     assertThat(
-            afterTransaction(
-                map -> {
-                  Profile first = map.get("1").orElseThrow();
-                  map.put("1", EVE);
-                  map.put("1", map.get("2").orElseThrow());
-                  map.put("2", first);
-                }))
+            afterTransaction(map -> {
+              Profile first = map.get("1").orElseThrow();
+              map.put("1", EVE);
+              map.put("1", map.get("2").orElseThrow());
+              map.put("2", first);
+            }))
         .isEqualTo("{'name':'bob','passwordHash':'x'}");
     assertThat(stored("users/2")).isEqualTo("{'name':'ann','note':null}");
   }
@@ -127,11 +125,10 @@ final class DeclaredValuesTest {
     assertThat(afterTransaction(map -> map.update("1", old -> Update.replace(EVE))))
         .isEqualTo("{'name':'eve'}");
     assertThat(
-            afterTransaction(
-                map -> {
-                  map.delete("1");
-                  map.put("1", EVE);
-                }))
+            afterTransaction(map -> {
+              map.delete("1");
+              map.put("1", EVE);
+            }))
         .isEqualTo("{'name':'eve'}");
   }
 

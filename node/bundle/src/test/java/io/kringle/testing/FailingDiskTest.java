@@ -55,14 +55,13 @@ class FailingDiskTest {
             client
                 .store()
                 .put(key, key)
-                .whenComplete(
-                    (version, thrown) -> {
-                      if (thrown == null) {
-                        acknowledged.add(key);
-                      } else {
-                        failures.add(thrown);
-                      }
-                    });
+                .whenComplete((version, thrown) -> {
+                  if (thrown == null) {
+                    acknowledged.add(key);
+                  } else {
+                    failures.add(thrown);
+                  }
+                });
       }
       ring.run(TICK);
     }

@@ -81,19 +81,17 @@ final class HandlerFailuresTest {
     assertThat(log.list).map(ILoggingEvent::getFormattedMessage).containsExactlyInAnyOrder(lines);
     Logs.flush();
     assertThat(log.list)
-        .allSatisfy(
-            line -> {
-              assertThat(line.getLevel()).isEqualTo(Level.WARN);
-              assertThat(((ThrowableProxy) line.getThrowableProxy()).getThrowable()).isSameAs(bug);
-            });
+        .allSatisfy(line -> {
+          assertThat(line.getLevel()).isEqualTo(Level.WARN);
+          assertThat(((ThrowableProxy) line.getThrowableProxy()).getThrowable()).isSameAs(bug);
+        });
   }
 
   private String reasonOfTaskThatThrows(RuntimeException thrown) {
     KringleQueue<String> queue = node.tasks().queue("bake", String.class);
-    queue.work(
-        task -> {
-          throw thrown;
-        });
+    queue.work(task -> {
+      throw thrown;
+    });
     String id = get(queue.enqueue("rye", TaskOptions.DEFAULT.maxAttempts(1))).id();
     ring.await(() -> get(queue.find(id)).orElseThrow().state() == TaskState.DEAD, MINUTE);
     return get(queue.find(id)).orElseThrow().reason();
@@ -123,10 +121,9 @@ final class HandlerFailuresTest {
   void aCallerOnAnyNodeOfTheJvmGetsTheExceptionOfAService() {
     node.services()
         .service("throws")
-        .handle(
-            (request, context) -> {
-              throw bug;
-            });
+        .handle((request, context) -> {
+          throw bug;
+        });
     node.services()
         .service("fails")
         .handleAsync((request, context) -> CompletableFuture.failedFuture(bug));
@@ -175,10 +172,9 @@ final class HandlerFailuresTest {
     for (int i = 0; i < 30; i++) {
       node.services()
           .service("s" + i)
-          .handle(
-              (request, context) -> {
-                throw bug;
-              });
+          .handle((request, context) -> {
+            throw bug;
+          });
     }
     for (int i = 0; i < 50; i++) {
       failureOfCall(node, "s0");
@@ -219,10 +215,9 @@ final class HandlerFailuresTest {
     get(node.topics().join("jobs", "crew", failing, GroupOptions.DEFAULT));
     get(node.store().watch("key", false, changes -> CompletableFuture.failedFuture(bug)));
     node.broadcasts()
-        .listen(
-            message -> {
-              throw bug;
-            });
+        .listen(message -> {
+          throw bug;
+        });
     get(node.topics().publish("news", "x"));
     get(node.topics().publish("jobs", "x"));
     failureOf(node.topics().anycast("offers", new byte[0], MINUTE));

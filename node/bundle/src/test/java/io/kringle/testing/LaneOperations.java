@@ -161,10 +161,9 @@ final class LaneOperations {
 
   static KringleFuture<Void> transact(Kringle node, int number) {
     return node.store()
-        .transact(
-            transaction -> {
-              transaction.put("from" + number, VALUE);
-              transaction.put("to" + number, VALUE);
-            });
+        .transact(transaction -> {
+          transaction.put("from" + number, VALUE);
+          transaction.put("to" + number, VALUE);
+        });
   }
 }

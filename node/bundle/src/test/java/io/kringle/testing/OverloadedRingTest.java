@@ -77,13 +77,12 @@ class OverloadedRingTest {
     Duration begun = ring.now();
     operation
         .apply(calls++)
-        .handle(
-            (value, thrown) ->
-                ended.add(
-                    new Ended(
-                        ring.now(),
-                        ring.now().minus(begun),
-                        thrown == null ? null : ApiFailures.of(thrown).kind())));
+        .handle((value, thrown) ->
+            ended.add(
+                new Ended(
+                    ring.now(),
+                    ring.now().minus(begun),
+                    thrown == null ? null : ApiFailures.of(thrown).kind())));
   }
 
   private Map<Kind, Long> failures() {

@@ -40,14 +40,13 @@ class RingFormationTest {
       IntStream.range(0, NODES).forEach(node -> ring.log(node).forEach(it -> note(it, timesByArc)));
     }
     assertThat(timesByArc).hasSizeGreaterThanOrEqualTo(NODES);
-    timesByArc.forEach(
-        (arc, times) -> {
-          for (double time : times.headSet(times.last())) {
-            assertThat(times.higher(time) - time)
-                .as("the silence of arc %016x after %s s", arc, time)
-                .isLessThan(MAX_SILENCE_SECONDS);
-          }
-        });
+    timesByArc.forEach((arc, times) -> {
+      for (double time : times.headSet(times.last())) {
+        assertThat(times.higher(time) - time)
+            .as("the silence of arc %016x after %s s", arc, time)
+            .isLessThan(MAX_SILENCE_SECONDS);
+      }
+    });
   }
 
   private static void note(String line, Map<Long, NavigableSet<Double>> timesByArc) {
@@ -64,10 +63,8 @@ class RingFormationTest {
   private static boolean isReplicated(SimulatedRing<Kringle> ring) {
     return IntStream.range(0, NODES)
         .mapToObj(node -> RingInspector.stack(ring, node))
-        .allMatch(
-            stack ->
-                stack.health().isReady()
-                    && stack.records().arcs().stream()
-                        .allMatch(arc -> arc.members().size() == NODES));
+        .allMatch(stack ->
+            stack.health().isReady()
+                && stack.records().arcs().stream().allMatch(arc -> arc.members().size() == NODES));
   }
 }

@@ -72,11 +72,10 @@ final class SimulatedBlockingTest {
   void everyKindOfHandlerCanWait() {
     node.services()
         .service("slow")
-        .handle(
-            request -> {
-              sleepAndWrite("service");
-              return request;
-            });
+        .handle(request -> {
+          sleepAndWrite("service");
+          return request;
+        });
     node.topics().subscribe("news", message -> sleepAndWrite("subscriber")).await();
     node.broadcasts().listen(message -> sleepAndWrite("listener"));
     node.tasks().queue("jobs", String.class).work(task -> sleepAndWrite("worker"));
@@ -121,11 +120,10 @@ final class SimulatedBlockingTest {
     try (SimulatedRing<Long> late =
         SimulatedRing.builder()
             .nodes(1)
-            .beforeJoin(
-                at -> {
-                  at.clock().sleep(SECOND.multipliedBy(20));
-                  events.add(catchThrowable(() -> at.describe().await()).getMessage());
-                })
+            .beforeJoin(at -> {
+              at.clock().sleep(SECOND.multipliedBy(20));
+              events.add(catchThrowable(() -> at.describe().await()).getMessage());
+            })
             .service(at -> at.store().put("started", "yes").await().version())
             .start()) {
       assertThat(late.now()).isGreaterThan(SECOND.multipliedBy(20));
@@ -197,12 +195,11 @@ final class SimulatedBlockingTest {
         SimulatedRing.builder().nodes(1).set("handlers.threads", 3).start()) {
       Kringle only = small.node(0);
       echo(only)
-          .handle(
-              text -> {
-                threads.add(Thread.currentThread());
-                only.clock().sleep(SECOND);
-                return text;
-              });
+          .handle(text -> {
+            threads.add(Thread.currentThread());
+            only.clock().sleep(SECOND);
+            return text;
+          });
       for (int i = 0; i < 30; i++) {
         echo(only).call("key", "call " + i, CALL).thenAccept(events::add);
       }
@@ -230,11 +227,10 @@ final class SimulatedBlockingTest {
   @Test
   void aCallbackMayWait() {
     node.describe()
-        .thenRun(
-            () -> {
-              node.clock().sleep(SECOND);
-              node.store().put("key", "value").await();
-            })
+        .thenRun(() -> {
+          node.clock().sleep(SECOND);
+          node.store().put("key", "value").await();
+        })
         .await();
     assertThat(node.store().get("key").await().text()).hasValue("value");
   }
@@ -247,11 +243,10 @@ final class SimulatedBlockingTest {
 
   @Test
   void anExceptionAfterAWaitFailsTheTest() {
-    inHandler(
-        () -> {
-          node.clock().sleep(SECOND);
-          throw new IllegalStateException("late bug");
-        });
+    inHandler(() -> {
+      node.clock().sleep(SECOND);
+      throw new IllegalStateException("late bug");
+    });
     assertThatThrownBy(() -> ring.run(MINUTE)).hasRootCauseMessage("late bug");
   }
 
@@ -267,19 +262,18 @@ final class SimulatedBlockingTest {
 
   @Test
   void aCrashUnwindsWaitingHandlersWithoutEffect() {
-    inHandler(
-        () -> {
-          try {
-            node.clock().sleep(SECOND);
-            events.add("continued");
-          } catch (RuntimeException caught) {
-            events.add("caught");
-          } finally {
-            events.add("unwound");
-            node.store().put("after the crash", "x").await();
-            events.add("wrote");
-          }
-        });
+    inHandler(() -> {
+      try {
+        node.clock().sleep(SECOND);
+        events.add("continued");
+      } catch (RuntimeException caught) {
+        events.add("caught");
+      } finally {
+        events.add("unwound");
+        node.store().put("after the crash", "x").await();
+        events.add("wrote");
+      }
+    });
     ring.crash(0);
     assertThat(events).containsExactly("unwound");
 
@@ -293,13 +287,12 @@ final class SimulatedBlockingTest {
   void aHandlerCanCrashItsOwnNode() {
     // Lets every arc get its third replica.
     ring.run(MINUTE);
-    inHandler(
-        () -> {
-          node.store().put("first", "x").await();
-          ring.crash(0);
-          node.store().put("second", "x").await();
-          events.add("continued");
-        });
+    inHandler(() -> {
+      node.store().put("first", "x").await();
+      ring.crash(0);
+      node.store().put("second", "x").await();
+      events.add("continued");
+    });
     ring.run(MINUTE);
     assertThat(events).isEmpty();
     assertThat(ring.node(1).store().get("first").await().value()).isPresent();
@@ -309,15 +302,13 @@ final class SimulatedBlockingTest {
   @Test
   void aTaskTimeoutInterruptsAwaitButNotJoin() {
     KringleQueue<String> queue = node.tasks().queue("jobs", String.class);
-    queue.work(
-        task -> {
-          Duration start = ring.now();
-          KringleException failure = (KringleException) catchThrowable(() -> never().await());
-          events.add(
-              failure.kind() + " after " + ring.now().minus(start).plusMillis(500).toSeconds());
-          node.store().put("key", "value").toCompletableFuture().join();
-          events.add("interrupted: " + Thread.currentThread().isInterrupted());
-        });
+    queue.work(task -> {
+      Duration start = ring.now();
+      KringleException failure = (KringleException) catchThrowable(() -> never().await());
+      events.add(failure.kind() + " after " + ring.now().minus(start).plusMillis(500).toSeconds());
+      node.store().put("key", "value").toCompletableFuture().join();
+      events.add("interrupted: " + Thread.currentThread().isInterrupted());
+    });
     queue.enqueue("x", TaskOptions.DEFAULT.timeout("5s").maxAttempts(1)).await();
     ring.run(MINUTE);
     assertThat(events).containsExactly("OUTCOME_UNKNOWN after 5", "interrupted: true");
@@ -328,12 +319,10 @@ final class SimulatedBlockingTest {
     Duration start = ring.now();
     node.topics().subscribe("news", message -> sleepAndWrite("subscriber")).await();
     node.topics().publish("news", "x").await();
-    inHandler(
-        () -> {
-          assertThatThrownBy(() -> node.clock().sleep(HOUR))
-              .isInstanceOf(CancellationException.class);
-          events.add("interrupted after " + ring.now().minus(start).toSeconds());
-        });
+    inHandler(() -> {
+      assertThatThrownBy(() -> node.clock().sleep(HOUR)).isInstanceOf(CancellationException.class);
+      events.add("interrupted after " + ring.now().minus(start).toSeconds());
+    });
     ring.run(Duration.ofMillis(200));
 
     node.close();
@@ -367,13 +356,12 @@ final class SimulatedBlockingTest {
     Consumer<Kringle> register =
         at ->
             echo(at)
-                .handle(
-                    text -> {
-                      at.clock().sleep(Duration.ofMillis(30));
-                      long version = at.store().put("shared", text).await().version();
-                      trace.add(text + " wrote " + version + " at " + at.clock().nanos());
-                      return text;
-                    });
+                .handle(text -> {
+                  at.clock().sleep(Duration.ofMillis(30));
+                  long version = at.store().put("shared", text).await().version();
+                  trace.add(text + " wrote " + version + " at " + at.clock().nanos());
+                  return text;
+                });
     try (SimulatedRing<Kringle> run =
         SimulatedRing.builder().nodes(4).seed(seed).beforeJoin(register).start()) {
       run.lose(0.02);

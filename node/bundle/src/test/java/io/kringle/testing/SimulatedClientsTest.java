@@ -164,11 +164,10 @@ class SimulatedClientsTest {
         Kringle node = ring.node(i);
         node.services()
             .service("echo", String.class, String.class)
-            .handle(
-                text -> {
-                  handled.add(text);
-                  return node.ring().arc().orElseThrow().contains(node.ring().idOf(text)) + "";
-                });
+            .handle(text -> {
+              handled.add(text);
+              return node.ring().arc().orElseThrow().contains(node.ring().idOf(text)) + "";
+            });
       }
       Kringle client = ring.node(joinedClient(ring));
       assertThat(client.members().list().await().members()).hasSize(24);

@@ -68,12 +68,11 @@ class SimulatedOneAddressTest {
                 }
               });
       ring.simulation()
-          .watch(
-              (now, from, to, message) -> {
-                if (from.isClient() && message instanceof RingMessage.Suspected suspected) {
-                  blamed.add(suspected.peer().id());
-                }
-              });
+          .watch((now, from, to, message) -> {
+            if (from.isClient() && message instanceof RingMessage.Suspected suspected) {
+              blamed.add(suspected.peer().id());
+            }
+          });
 
       var calls = increments(node);
       ring.run(Duration.ofMillis(5));

@@ -68,16 +68,14 @@ class SimulatedSeedNameTest {
 
       ring.member(2)
           .instance()
-          .inStep(
-              stack ->
-                  stack
-                      .routing()
-                      .ask(
-                          follower,
-                          new ClientMessage.Locate(stack.ring().self().id(), Optional.empty()),
-                          AskOptions.DEFAULT,
-                          result ->
-                              result.map(it -> reply.complete((ClientMessage.NotLeader) it))));
+          .inStep(stack ->
+              stack
+                  .routing()
+                  .ask(
+                      follower,
+                      new ClientMessage.Locate(stack.ring().self().id(), Optional.empty()),
+                      AskOptions.DEFAULT,
+                      result -> result.map(it -> reply.complete((ClientMessage.NotLeader) it))));
 
       assertThat(ring.get(reply, LIMIT).others()).contains(moved);
     }

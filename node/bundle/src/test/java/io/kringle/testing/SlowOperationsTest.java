@@ -86,11 +86,10 @@ final class SlowOperationsTest {
   void aSlowHandlerIsNeitherWaitingNorReplicating() {
     KringleService<String, String> service =
         app.services().service("quotes", String.class, String.class);
-    service.handle(
-        request -> {
-          app.clock().sleep(STALL);
-          return request;
-        });
+    service.handle(request -> {
+      app.clock().sleep(STALL);
+      return request;
+    });
     service.call("ann", "", CallOptions.timeout(MINUTE)).await();
 
     SlowOperations.Entry call = slowest("services/quotes/ann");
@@ -145,11 +144,10 @@ final class SlowOperationsTest {
     KringleService<Long, Long> flood = app.services().service("flood", Long.class, Long.class);
     KringleService<Long, Long> quotes = app.services().service("quotes", Long.class, Long.class);
     for (KringleService<Long, Long> service : List.of(flood, quotes)) {
-      service.handle(
-          millis -> {
-            app.clock().sleep(Duration.ofMillis(millis));
-            return millis;
-          });
+      service.handle(millis -> {
+        app.clock().sleep(Duration.ofMillis(millis));
+        return millis;
+      });
     }
     quotes.call("key", 100L, CallOptions.timeout(MINUTE)).await();
 

@@ -32,16 +32,15 @@ final class StoreWithOtherFeaturesTest {
     for (int i = 0; i < ring.size(); i++) {
       KringleMap<Order> local = ring.node(i).store().map("orders", Order.class);
       service(i)
-          .handle(
-              key ->
-                  local
-                      .update(
-                          key,
-                          old -> {
-                            throw new ServiceException("out-of-stock", ORDER);
-                          })
-                      .await()
-                      .written());
+          .handle(key ->
+              local
+                  .update(
+                      key,
+                      old -> {
+                        throw new ServiceException("out-of-stock", ORDER);
+                      })
+                  .await()
+                  .written());
     }
 
     assertThatThrownBy(

@@ -76,13 +76,8 @@ class KryoCodecTest {
   void encodingsMatchGoldenFile() throws IOException {
     Map<String, Message> messages = golden();
     StringBuilder lines = new StringBuilder();
-    messages.forEach(
-        (name, message) ->
-            lines
-                .append(name)
-                .append(' ')
-                .append(HEX.formatHex(codec.encode(message)))
-                .append('\n'));
+    messages.forEach((name, message) ->
+        lines.append(name).append(' ').append(HEX.formatHex(codec.encode(message))).append('\n'));
     assertThat(lines.toString()).isEqualTo(resource("golden.txt"));
   }
 
@@ -163,14 +158,13 @@ class KryoCodecTest {
   void rejectsTruncatedInputAndTrailingBytes() {
     golden()
         .values()
-        .forEach(
-            message -> {
-              String hex = HEX.formatHex(codec.encode(message));
-              assertMalformed(hex + "00");
-              for (int end = 0; end < hex.length(); end += 2) {
-                assertMalformed(hex.substring(0, end));
-              }
-            });
+        .forEach(message -> {
+          String hex = HEX.formatHex(codec.encode(message));
+          assertMalformed(hex + "00");
+          for (int end = 0; end < hex.length(); end += 2) {
+            assertMalformed(hex.substring(0, end));
+          }
+        });
   }
 
   @Test

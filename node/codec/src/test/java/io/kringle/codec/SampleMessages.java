@@ -141,18 +141,17 @@ final class SampleMessages {
             ids(),
             arrays(),
             Combinators.combine(durations(), Arbitraries.of(Colour.class)).as(Timed::new))
-        .as(
-            (flag, number, large, real, text, id, array, timed) ->
-                new Basics(
-                    flag,
-                    number,
-                    large,
-                    real,
-                    text,
-                    id,
-                    Bytes.of(array),
-                    timed.duration,
-                    timed.colour));
+        .as((flag, number, large, real, text, id, array, timed) ->
+            new Basics(
+                flag,
+                number,
+                large,
+                real,
+                text,
+                id,
+                Bytes.of(array),
+                timed.duration,
+                timed.colour));
   }
 
   private record Timed(Duration duration, Colour colour) {}

@@ -84,18 +84,17 @@ public final class KringleActors<T> {
       Duration timeout,
       BiFunction<Q, ActorRef<StatusReply<A>>, T> adapter) {
     Registration registration =
-        service.handleAsync(
-            (request, call) -> {
-              CompletableFuture<A> response = new CompletableFuture<>();
-              Registration unanswered =
-                  () ->
-                      response.completeExceptionally(
-                          new IllegalStateException("the actor has stopped"));
-              if (scope.add(unanswered)) {
-                tell(() -> adapter.apply(request, replyTo(response, timeout)));
-              }
-              return response.whenComplete((value, failure) -> scope.remove(unanswered));
-            });
+        service.handleAsync((request, call) -> {
+          CompletableFuture<A> response = new CompletableFuture<>();
+          Registration unanswered =
+              () ->
+                  response.completeExceptionally(
+                      new IllegalStateException("the actor has stopped"));
+          if (scope.add(unanswered)) {
+            tell(() -> adapter.apply(request, replyTo(response, timeout)));
+          }
+          return response.whenComplete((value, failure) -> scope.remove(unanswered));
+        });
     scope.add(registration);
     return () -> {
       scope.remove(registration);
@@ -139,11 +138,10 @@ public final class KringleActors<T> {
     var unused =
         AskPattern.<Boolean, A>askWithStatus(
                 system.ignoreRef(), recipient::complete, timeout, system.scheduler())
-            .handle(
-                (value, failure) ->
-                    failure == null
-                        ? response.complete(value)
-                        : response.completeExceptionally(failure));
+            .handle((value, failure) ->
+                failure == null
+                    ? response.complete(value)
+                    : response.completeExceptionally(failure));
     return recipient.join();
   }
 }

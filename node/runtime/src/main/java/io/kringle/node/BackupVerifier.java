@@ -71,11 +71,10 @@ public final class BackupVerifier {
     void add(BlobReference reference) {
       reference
           .referencedBlob()
-          .ifPresent(
-              id ->
-                  reference
-                      .blobName()
-                      .ifPresentOrElse(name -> names.put(id, name), () -> described.add(id)));
+          .ifPresent(id ->
+              reference
+                  .blobName()
+                  .ifPresentOrElse(name -> names.put(id, name), () -> described.add(id)));
     }
 
     Stream<String> ids() {

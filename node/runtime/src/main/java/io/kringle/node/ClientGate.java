@@ -116,12 +116,10 @@ final class ClientGate {
     return requirement
         .get()
         .check(sender)
-        .map(
-            failure ->
-                failure.kind() == Failure.Kind.PERMISSION_DENIED
-                    ? failure
-                    : violation(
-                        "a client may send " + name(message) + " only " + failure.message()));
+        .map(failure ->
+            failure.kind() == Failure.Kind.PERMISSION_DENIED
+                ? failure
+                : violation("a client may send " + name(message) + " only " + failure.message()));
   }
 
   private static String name(Message message) {

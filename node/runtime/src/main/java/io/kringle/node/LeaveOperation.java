@@ -167,10 +167,9 @@ final class LeaveOperation {
 
   /** Cancels the attempt if the node has not left yet, and returns the progress. */
   KringleFuture<LeaveProgress> cancel() {
-    return calls.read(
-        stack -> {
-          stack.lifecycle().stay();
-          return progress(stack);
-        });
+    return calls.read(stack -> {
+      stack.lifecycle().stay();
+      return progress(stack);
+    });
   }
 }

@@ -27,20 +27,18 @@ record LiveBackups(CallQueue calls, MemberOnly memberOnly) implements BackupServ
   @Override
   public KringleFuture<Page> readAvailable(Optional<String> cursor, boolean includesCaches) {
     Objects.requireNonNull(cursor, "cursor");
-    return askMember(
-        (stack, done) ->
-            stack.unavailableRanges(
-                cursor.isPresent(),
-                skipped -> stack.backups().read(cursor, includesCaches, skipped, done)));
+    return askMember((stack, done) ->
+        stack.unavailableRanges(
+            cursor.isPresent(),
+            skipped -> stack.backups().read(cursor, includesCaches, skipped, done)));
   }
 
   @Override
   public KringleFuture<Page> readSetAside(String number, Optional<String> cursor) {
     Objects.requireNonNull(cursor, "cursor");
     Result<Long> parsed = parse(number);
-    return ask(
-        (backups, done) ->
-            parsed.proceed(done, valid -> backups.readSetAside(valid, cursor, done)));
+    return ask((backups, done) ->
+        parsed.proceed(done, valid -> backups.readSetAside(valid, cursor, done)));
   }
 
   @Override

@@ -82,11 +82,10 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
 
   @Override
   public KringleFuture<MemberList> list(Duration timeout) {
-    return calls.validating(
-        () ->
-            ask(
-                timeout,
-                (layer, limit, done) -> layer.list(NodeMessage.DescribeNode.ALL, limit, done)));
+    return calls.validating(() ->
+        ask(
+            timeout,
+            (layer, limit, done) -> layer.list(NodeMessage.DescribeNode.ALL, limit, done)));
   }
 
   private interface Query<T> {
@@ -102,13 +101,12 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
   @Override
   public KringleFuture<MemberPage> page(Optional<String> after, int limit, Duration timeout) {
     Objects.requireNonNull(after, "the cursor is null");
-    return calls.validating(
-        () -> {
-          MemberPage.validate(after, limit);
-          Query<MemberList> listing =
-              (layer, time, done) -> layer.listings.members(after.isEmpty(), time, done);
-          return ask(timeout, listing).onLoop().thenApply(ring -> ring.page(after, limit));
-        });
+    return calls.validating(() -> {
+      MemberPage.validate(after, limit);
+      Query<MemberList> listing =
+          (layer, time, done) -> layer.listings.members(after.isEmpty(), time, done);
+      return ask(timeout, listing).onLoop().thenApply(ring -> ring.page(after, limit));
+    });
   }
 
   @Override

@@ -126,12 +126,11 @@ public final class LiveNode implements Kringle {
 
   /** Prepares a new instance of the node, before it joins its ring. */
   private void begun(Mailbox instance) {
-    instance.tell(
-        stack -> {
-          memberOnly.attach(stack);
-          features.attach(stack);
-          leaving.restarted();
-        });
+    instance.tell(stack -> {
+      memberOnly.attach(stack);
+      features.attach(stack);
+      leaving.restarted();
+    });
     runSetup();
     services.startFrontends(this);
     platform.started(this);
@@ -149,20 +148,18 @@ public final class LiveNode implements Kringle {
         .expose(supervisor.start())
         .onLoop()
         .toCompletableFuture()
-        .whenComplete(
-            (joined, failure) -> {
-              if (failure == null) {
-                calls.releaseDeferred();
-              } else {
-                calls.close();
-              }
-            })
-        .handle(
-            (joined, failure) ->
-                failure == null
-                    ? InitialTokenImport.start(this, platform.dataDirectory())
-                        .<Kringle>thenApply(tried -> this)
-                    : abortStart(explain(failure)))
+        .whenComplete((joined, failure) -> {
+          if (failure == null) {
+            calls.releaseDeferred();
+          } else {
+            calls.close();
+          }
+        })
+        .handle((joined, failure) ->
+            failure == null
+                ? InitialTokenImport.start(this, platform.dataDirectory())
+                    .<Kringle>thenApply(tried -> this)
+                : abortStart(explain(failure)))
         .thenCompose(outcome -> outcome);
   }
 
@@ -175,10 +172,9 @@ public final class LiveNode implements Kringle {
     startFailure = Optional.of(failure);
     return stop()
         .onLoop()
-        .handle(
-            (ended, ignored) -> {
-              throw failure;
-            });
+        .handle((ended, ignored) -> {
+          throw failure;
+        });
   }
 
   // Justification for the broad catch: any failure of the setup is the reason of a failed start.
@@ -370,13 +366,12 @@ public final class LiveNode implements Kringle {
   }
 
   private KringleFuture<MetricsSnapshot> measure() {
-    return calls.probe(
-        stack -> {
-          MetricsSnapshot metrics = stack.metrics().gauge("api.calls.waiting", calls.waiting());
-          services.forEach(feature -> feature.metrics(stack, metrics));
-          platform.measure(metrics);
-          return metrics;
-        });
+    return calls.probe(stack -> {
+      MetricsSnapshot metrics = stack.metrics().gauge("api.calls.waiting", calls.waiting());
+      services.forEach(feature -> feature.metrics(stack, metrics));
+      platform.measure(metrics);
+      return metrics;
+    });
   }
 
   @Override
@@ -400,25 +395,23 @@ public final class LiveNode implements Kringle {
     return calls.expose(
         platform
             .limitStop(stopped)
-            .thenCompose(
-                done ->
-                    prepared instanceof Result.Failed<OnStop> late
-                        ? CompletableFuture.failedFuture(ApiFailures.of(late.failure()))
-                        : CompletableFuture.completedFuture(null)));
+            .thenCompose(done ->
+                prepared instanceof Result.Failed<OnStop> late
+                    ? CompletableFuture.failedFuture(ApiFailures.of(late.failure()))
+                    : CompletableFuture.completedFuture(null)));
   }
 
   @Override
   public KringleFuture<Void> leave(boolean forced, Duration within) {
-    return calls.validating(
-        () -> {
-          CompletableFuture<Void> drained = new CompletableFuture<>();
-          return leaving
-              .begin(forced, Arguments.timeout(within), drained)
-              .onLoop()
-              .thenCompose(begun -> drained)
-              .onLoop()
-              .thenCompose(left -> ended());
-        });
+    return calls.validating(() -> {
+      CompletableFuture<Void> drained = new CompletableFuture<>();
+      return leaving
+          .begin(forced, Arguments.timeout(within), drained)
+          .onLoop()
+          .thenCompose(begun -> drained)
+          .onLoop()
+          .thenCompose(left -> ended());
+    });
   }
 
   @Override
@@ -477,15 +470,14 @@ public final class LiveNode implements Kringle {
     quiet
         .thenCompose(done -> services.stopFrontends())
         .thenCompose(closed -> platform.release())
-        .whenComplete(
-            (ended, ignored) -> {
-              platform.ended(
-                  Optional.ofNullable(failure).map(LiveNode::explain).or(() -> startFailure));
-              if (failure == null) {
-                stopped.complete(null);
-              } else {
-                stopped.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((ended, ignored) -> {
+          platform.ended(
+              Optional.ofNullable(failure).map(LiveNode::explain).or(() -> startFailure));
+          if (failure == null) {
+            stopped.complete(null);
+          } else {
+            stopped.completeExceptionally(failure);
+          }
+        });
   }
 }

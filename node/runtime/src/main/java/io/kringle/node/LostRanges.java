@@ -122,11 +122,10 @@ final class LostRanges {
     for (NodeInfo node : ring.reports()) {
       node.arcs().stream()
           .filter(arc -> arcOf(new IdRange(arc.from(), arc.to())).overlaps(arcOf(range)))
-          .forEach(
-              arc ->
-                  obstacles.add(
-                      "%s at %s has a replica of arc %s in the range"
-                          .formatted(node.member().name(), node.endpoint(), arc.number())));
+          .forEach(arc ->
+              obstacles.add(
+                  "%s at %s has a replica of arc %s in the range"
+                      .formatted(node.member().name(), node.endpoint(), arc.number())));
     }
     Set<String> responded = ring.reports().stream().map(NodeInfo::id).collect(Collectors.toSet());
     List<RingMember> absent =

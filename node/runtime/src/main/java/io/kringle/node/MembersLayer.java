@@ -150,9 +150,8 @@ final class MembersLayer implements ClientDirectory, RingListener {
                         result.<Message>fold(
                             found -> found,
                             failure -> new NodeMessage.RecoveryFailed(failure.message())))));
-    ids.serve(
-        (sector, done) ->
-            walk(sector, IdAssigner.WALK_TIMEOUT, (list, nodes) -> done.accept(nodes)));
+    ids.serve((sector, done) ->
+        walk(sector, IdAssigner.WALK_TIMEOUT, (list, nodes) -> done.accept(nodes)));
   }
 
   /** Lists the members in a sector, and collects the descriptions of those that respond. */
@@ -260,12 +259,11 @@ final class MembersLayer implements ClientDirectory, RingListener {
   void listSlow(Duration timeout, Consumer<Result<SlowOperations>> done) {
     Async<MemberList> members = listed -> list(NodeMessage.DescribeNode.ALL, timeout, listed);
     members
-        .then(
-            ring -> {
-              Async<ClientList> names =
-                  named -> clients.list(ring, timeout, all -> named.accept(Result.ok(all)));
-              return names.then(all -> new SlowCensus(context.routing(), ring, all).list());
-            })
+        .then(ring -> {
+          Async<ClientList> names =
+              named -> clients.list(ring, timeout, all -> named.accept(Result.ok(all)));
+          return names.then(all -> new SlowCensus(context.routing(), ring, all).list());
+        })
         .start(done);
   }
 

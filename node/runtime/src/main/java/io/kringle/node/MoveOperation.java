@@ -100,31 +100,29 @@ final class MoveOperation {
     node.leases()
         .renew(MoveService.LEASE, token)
         .onLoop()
-        .whenComplete(
-            (renewed, thrown) -> {
-              if (thrown != null && ApiFailures.of(thrown).kind() == Kind.NOT_HELD) {
-                stay("the node has lost the lease " + MoveService.LEASE);
-              } else if (now() - deadline > 0) {
-                stay(
-                    "the node timed out while it waited for a healthy ring, or handed over its"
-                        + " data");
-              }
-              if (isInFlight()) {
-                after(POLL_INTERVAL).thenRun(() -> supervise(token));
-              }
-            });
+        .whenComplete((renewed, thrown) -> {
+          if (thrown != null && ApiFailures.of(thrown).kind() == Kind.NOT_HELD) {
+            stay("the node has lost the lease " + MoveService.LEASE);
+          } else if (now() - deadline > 0) {
+            stay(
+                "the node timed out while it waited for a healthy ring, or handed over its"
+                    + " data");
+          }
+          if (isInFlight()) {
+            after(POLL_INTERVAL).thenRun(() -> supervise(token));
+          }
+        });
   }
 
   private void stay(String reason) {
     var unused =
-        calls.probe(
-            stack -> {
-              if (state == State.LEAVING) {
-                failure = reason;
-                stack.lifecycle().stay();
-              }
-              return state;
-            });
+        calls.probe(stack -> {
+          if (state == State.LEAVING) {
+            failure = reason;
+            stack.lifecycle().stay();
+          }
+          return state;
+        });
   }
 
   /**
@@ -165,21 +163,19 @@ final class MoveOperation {
         .onLoop()
         .exceptionally(unreachable -> new MemberList(List.of(), List.of(), true))
         .onLoop()
-        .thenCompose(
-            ring -> {
-              if (state == State.LEAVING && !failure.isEmpty()) {
-                throw new KringleException(Kind.REFUSED, failure);
-              }
-              Optional<String> problem = problem(ring, replicas);
-              int inARow = problem.isEmpty() ? seen + 1 : 0;
-              if (problem.isPresent() && now() - until > 0) {
-                throw new KringleException(Kind.REFUSED, "the ring is unhealthy: " + problem.get());
-              }
-              return inARow == timesInARow
-                  ? CompletableFuture.completedFuture(ring)
-                  : after(pauseAfter(ring))
-                      .thenCompose(due -> awaitHealth(until, timesInARow, inARow));
-            });
+        .thenCompose(ring -> {
+          if (state == State.LEAVING && !failure.isEmpty()) {
+            throw new KringleException(Kind.REFUSED, failure);
+          }
+          Optional<String> problem = problem(ring, replicas);
+          int inARow = problem.isEmpty() ? seen + 1 : 0;
+          if (problem.isPresent() && now() - until > 0) {
+            throw new KringleException(Kind.REFUSED, "the ring is unhealthy: " + problem.get());
+          }
+          return inARow == timesInARow
+              ? CompletableFuture.completedFuture(ring)
+              : after(pauseAfter(ring)).thenCompose(due -> awaitHealth(until, timesInARow, inARow));
+        });
   }
 
   private static Duration pauseAfter(MemberList ring) {

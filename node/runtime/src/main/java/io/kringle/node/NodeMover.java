@@ -51,12 +51,11 @@ final class NodeMover implements MoveService, FeatureRuntime {
 
   @Override
   public KringleFuture<Status> start(String node, String target, Duration timeout) {
-    return calls.validating(
-        () -> {
-          long millis = Arguments.timeout(timeout).toMillis();
-          Id id = Id.ofHex(node);
-          return ask(id, new MoveRequest(id, Id.ofHex(target), millis));
-        });
+    return calls.validating(() -> {
+      long millis = Arguments.timeout(timeout).toMillis();
+      Id id = Id.ofHex(node);
+      return ask(id, new MoveRequest(id, Id.ofHex(target), millis));
+    });
   }
 
   private KringleFuture<Status> ask(Id node, NodeMessage request) {

@@ -80,10 +80,9 @@ final class NodeServices {
       String what, Supplier<CompletionStage<Void>> step) {
     return CompletableFuture.completedFuture(step)
         .thenCompose(Supplier::get)
-        .exceptionally(
-            failure -> {
-              LOG.warn("{} failed; the node continues to stop", what, failure);
-              return null;
-            });
+        .exceptionally(failure -> {
+          LOG.warn("{} failed; the node continues to stop", what, failure);
+          return null;
+        });
   }
 }

@@ -160,9 +160,8 @@ public final class NodeStack implements Inbound, ProtocolStack {
     data.identifyCallers(credentials::labelOf, this::tokenOf);
     ClientIdentities identities = identities(self, config);
     services =
-        new Lazy<>(
-            () ->
-                new ServiceHost(world, codec, ring, between.apply(data.collections()), identities));
+        new Lazy<>(() ->
+            new ServiceHost(world, codec, ring, between.apply(data.collections()), identities));
     Records records = aroundRecords.apply(records());
     LayerContext context =
         new LayerContext(

@@ -67,11 +67,10 @@ record RingRecovery(Routing routing, LostRanges.Walk walk) {
                 AskOptions.within(TIMEOUT).atMostOnce(),
                 result -> done.accept(result.then(RingRecovery::outcome)));
     List<Peer> others = holders.subList(1, holders.size());
-    return first.then(
-        found ->
-            found.obstacles().isEmpty() || others.isEmpty()
-                ? Async.of(found)
-                : onBest(arc, consent, others).map(next -> next.after(found)));
+    return first.then(found ->
+        found.obstacles().isEmpty() || others.isEmpty()
+            ? Async.of(found)
+            : onBest(arc, consent, others).map(next -> next.after(found)));
   }
 
   private static Result<Recovery> outcome(Message reply) {

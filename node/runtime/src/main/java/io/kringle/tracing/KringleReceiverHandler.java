@@ -44,9 +44,8 @@ public final class KringleReceiverHandler
     Headers headers = Objects.requireNonNull(context.getCarrier());
     return headers
         .get(Headers.TRACELINK)
-        .or(
-            () ->
-                headers.get(Headers.TRACEPARENT).filter(any -> context.getKind() == Kind.CONSUMER))
+        .or(() ->
+            headers.get(Headers.TRACEPARENT).filter(any -> context.getKind() == Kind.CONSUMER))
         .map(origin -> span.addLink(link(origin)))
         .orElse(span);
   }

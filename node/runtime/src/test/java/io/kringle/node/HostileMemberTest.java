@@ -118,14 +118,11 @@ class HostileMemberTest {
 
   @Test
   void inventedLeavesAreNotReportedAndCauseLimitedTraffic() {
-    monitor(
-        () ->
-            reply(
-                LIAR,
-                State.UP,
-                IntStream.range(0, 64)
-                    .mapToObj(i -> peer("x" + queried.size() + "-" + i))
-                    .toList()));
+    monitor(() ->
+        reply(
+            LIAR,
+            State.UP,
+            IntStream.range(0, 64).mapToObj(i -> peer("x" + queried.size() + "-" + i)).toList()));
 
     assertOnlyReported(SELF, HONEST, LIAR);
     assertThat(queried).hasSizeBetween(64, 11 * 64);
@@ -147,9 +144,7 @@ class HostileMemberTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new Profile("a", Collections.nCopies(33, "tag"), "1", State.UP, ""));
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new MemberReply(
-                    PEER, Profile.UNKNOWN, Collections.nCopies(65, PEER), List.of(), 0));
+        .isThrownBy(() ->
+            new MemberReply(PEER, Profile.UNKNOWN, Collections.nCopies(65, PEER), List.of(), 0));
   }
 }

@@ -37,10 +37,9 @@ class MembersOnRealNodesTest {
       ((LiveNode) node)
           .supervisor
           .mailbox()
-          .tell(
-              stack -> {
-                throw new IllegalStateException("broken for a test");
-              });
+          .tell(stack -> {
+            throw new IllegalStateException("broken for a test");
+          });
       assertThat(Await.next(arcs).arc()).isEmpty();
       assertThat(Await.next(arcs).arc().orElseThrow().isWholeRing()).isTrue();
 

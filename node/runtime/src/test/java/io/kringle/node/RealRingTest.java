@@ -42,11 +42,10 @@ final class RealRingTest {
 
       Await.join(first.ended());
       Await.await()
-          .untilAsserted(
-              () ->
-                  assertThat(Await.join(second.locate("key")).replica().members())
-                      .extracting(member -> member.id())
-                      .containsExactlyInAnyOrder(second.id(), third.id()));
+          .untilAsserted(() ->
+              assertThat(Await.join(second.locate("key")).replica().members())
+                  .extracting(member -> member.id())
+                  .containsExactlyInAnyOrder(second.id(), third.id()));
     }
   }
 

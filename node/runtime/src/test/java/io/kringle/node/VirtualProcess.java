@@ -105,14 +105,13 @@ final class VirtualProcess implements Platform, Platform.Relocation, KringleCloc
     public CompletionStage<Void> restart(Runnable between) {
       CompletableFuture<Void> due = new CompletableFuture<>();
       simulation.at(Duration.ZERO, () -> due.complete(null));
-      return due.thenCompose(
-          now -> {
-            calls.disconnect();
-            simulation.kill(peer.id());
-            between.run();
-            peer = new Peer(peer.id(), peer.endpoint(), peer.incarnation() + 1);
-            return start();
-          });
+      return due.thenCompose(now -> {
+        calls.disconnect();
+        simulation.kill(peer.id());
+        between.run();
+        peer = new Peer(peer.id(), peer.endpoint(), peer.incarnation() + 1);
+        return start();
+      });
     }
 
     @Override

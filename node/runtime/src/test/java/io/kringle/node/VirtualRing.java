@@ -110,11 +110,10 @@ public final class VirtualRing {
     CompletableFuture<T> outcome = new CompletableFuture<>();
     stage
         .thenAccept(outcome::complete)
-        .exceptionally(
-            thrown -> {
-              outcome.completeExceptionally(thrown);
-              return null;
-            });
+        .exceptionally(thrown -> {
+          outcome.completeExceptionally(thrown);
+          return null;
+        });
     assertThat(simulation.runUntil(outcome::isDone, LIMIT)).as("the stage completes").isTrue();
     return outcome.join();
   }

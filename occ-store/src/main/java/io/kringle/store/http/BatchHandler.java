@@ -100,14 +100,13 @@ final class BatchHandler {
    */
   private static <T> CompletionStage<List<KeyResult<T>>> perKey(
       CompletionStage<List<KeyResult<T>>> results, List<String> keys) {
-    return results.exceptionallyCompose(
-        thrown ->
-            ProblemException.unwrap(thrown) instanceof KringleException failure
-                ? CompletableFuture.completedFuture(
-                    keys.stream()
-                        .map(key -> new KeyResult<T>(key, Optional.empty(), Optional.of(failure)))
-                        .toList())
-                : CompletableFuture.failedFuture(thrown));
+    return results.exceptionallyCompose(thrown ->
+        ProblemException.unwrap(thrown) instanceof KringleException failure
+            ? CompletableFuture.completedFuture(
+                keys.stream()
+                    .map(key -> new KeyResult<T>(key, Optional.empty(), Optional.of(failure)))
+                    .toList())
+            : CompletableFuture.failedFuture(thrown));
   }
 
   private static Response response(

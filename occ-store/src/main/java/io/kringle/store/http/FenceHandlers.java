@@ -59,11 +59,10 @@ final class FenceHandlers {
   private static CompletionStage<Response> read(Request request, String key) {
     return request
         .after(request.node().store().get(key))
-        .thenApply(
-            entry ->
-                entry.fence().isPresent()
-                    ? json(200, new StoreJson.Fence(key, entry.fence().getAsLong()))
-                    : problem(404, "'" + key + "' has no fence"));
+        .thenApply(entry ->
+            entry.fence().isPresent()
+                ? json(200, new StoreJson.Fence(key, entry.fence().getAsLong()))
+                : problem(404, "'" + key + "' has no fence"));
   }
 
   static CompletionStage<Response> raise(Request request, String key) {

@@ -25,12 +25,11 @@ final class PrefixHandlers {
     return ok(
         request
             .after(request.node().store().scan(options(request.query())))
-            .thenApply(
-                page ->
-                    new StoreJson.Page(
-                        page.entries().stream().map(PrefixHandlers::entry).toList(),
-                        page.next(),
-                        Optional.of(page.missing()).filter(ranges -> !ranges.isEmpty()))));
+            .thenApply(page ->
+                new StoreJson.Page(
+                    page.entries().stream().map(PrefixHandlers::entry).toList(),
+                    page.next(),
+                    Optional.of(page.missing()).filter(ranges -> !ranges.isEmpty()))));
   }
 
   static CompletionStage<Response> scanKeys(Request request) {

@@ -45,17 +45,14 @@ final class RecordHandlers {
     KringleStore store = request.node().store();
     return request
         .after(isStale ? store.getStale(key) : store.get(key))
-        .thenApply(
-            entry -> {
-              Response response =
-                  entry.isPresent() ? found(entry, match, noneMatch) : notFound(key);
-              tagged(response, entry.version());
-              entry
-                  .fence()
-                  .ifPresent(
-                      fence -> response.header(StoreJson.FENCE_HEADER, String.valueOf(fence)));
-              return isStale ? response.header("Kringle-Read", "stale") : response;
-            });
+        .thenApply(entry -> {
+          Response response = entry.isPresent() ? found(entry, match, noneMatch) : notFound(key);
+          tagged(response, entry.version());
+          entry
+              .fence()
+              .ifPresent(fence -> response.header(StoreJson.FENCE_HEADER, String.valueOf(fence)));
+          return isStale ? response.header("Kringle-Read", "stale") : response;
+        });
   }
 
   /** The order of the checks, and which comparison is weak, follow RFC 9110, section 13.2.2. */
@@ -92,29 +89,28 @@ final class RecordHandlers {
       throw badRequest("the parameter 'keep-ttl' requires one version in If-Match, and no 'ttl'");
     }
     return request
-        .read(
-            value -> {
-              if (keepsExpiry) {
-                return request
-                    .node()
-                    .feature(GatewayStore.class)
-                    .replace(
-                        key,
-                        condition.versions().get(0),
-                        value,
-                        type,
-                        IdempotencyKey.of(request, value),
-                        FenceHandlers.token(request));
-              }
-              KringleStore store = FenceHandlers.guardedStore(request, value);
-              return condition.versions().isEmpty()
-                  ? store.put(key, value, condition.existence(), ttl, type)
-                  : atVersion(
-                      store,
-                      key,
-                      condition.versions(),
-                      version -> store.put(key, value, WriteCondition.version(version), ttl, type));
-            })
+        .read(value -> {
+          if (keepsExpiry) {
+            return request
+                .node()
+                .feature(GatewayStore.class)
+                .replace(
+                    key,
+                    condition.versions().get(0),
+                    value,
+                    type,
+                    IdempotencyKey.of(request, value),
+                    FenceHandlers.token(request));
+          }
+          KringleStore store = FenceHandlers.guardedStore(request, value);
+          return condition.versions().isEmpty()
+              ? store.put(key, value, condition.existence(), ttl, type)
+              : atVersion(
+                  store,
+                  key,
+                  condition.versions(),
+                  version -> store.put(key, value, WriteCondition.version(version), ttl, type));
+        })
         .thenApply(result -> written(result, result.created() ? 201 : 200));
   }
 
@@ -132,11 +128,10 @@ final class RecordHandlers {
     boolean mustExist = condition.existence().equals(WriteCondition.PRESENT);
     return store
         .delete(key)
-        .thenApply(
-            result ->
-                result.written() || mustExist
-                    ? written(result, 204)
-                    : tagged(notFound(key), result.version()));
+        .thenApply(result ->
+            result.written() || mustExist
+                ? written(result, 204)
+                : tagged(notFound(key), result.version()));
   }
 
   static CompletionStage<Response> increment(Request request, String key) {
@@ -151,17 +146,14 @@ final class RecordHandlers {
     Optional<Duration> ttl = request.query().duration("ttl", Retention.MIN_AGE, Retention.MAX_AGE);
     KringleStore store = FenceHandlers.guardedStore(request);
     // The delta is not read from the body, so a client that sends it there must not add 1.
-    return request.read(
-        body -> {
-          if (body.length > 0) {
-            throw badRequest("an increment has no body; pass the amount as ?by=N");
-          }
-          CompletionStage<Long> sum =
-              ttl.isPresent()
-                  ? store.increment(key, delta, ttl.get())
-                  : store.increment(key, delta);
-          return ok(sum.thenApply(value -> new StoreJson.Counter(key, value)));
-        });
+    return request.read(body -> {
+      if (body.length > 0) {
+        throw badRequest("an increment has no body; pass the amount as ?by=N");
+      }
+      CompletionStage<Long> sum =
+          ttl.isPresent() ? store.increment(key, delta, ttl.get()) : store.increment(key, delta);
+      return ok(sum.thenApply(value -> new StoreJson.Counter(key, value)));
+    });
   }
 
   static CompletionStage<Response> getExpiry(Request request, String key) {
@@ -171,15 +163,14 @@ final class RecordHandlers {
   private static CompletionStage<Response> readExpiry(Request request, String key) {
     return request
         .after(request.node().store().get(key))
-        .thenApply(
-            entry -> {
-              Optional<Long> millis = entry.timeToLive().map(Duration::toMillis);
-              return tagged(
-                  entry.isPresent()
-                      ? json(200, new StoreJson.Expiry(key, entry.version(), millis))
-                      : notFound(key),
-                  entry.version());
-            });
+        .thenApply(entry -> {
+          Optional<Long> millis = entry.timeToLive().map(Duration::toMillis);
+          return tagged(
+              entry.isPresent()
+                  ? json(200, new StoreJson.Expiry(key, entry.version(), millis))
+                  : notFound(key),
+              entry.version());
+        });
   }
 
   static CompletionStage<Response> putExpiry(Request request, String key) {
@@ -210,9 +201,8 @@ final class RecordHandlers {
                 key,
                 condition.versions(),
                 version -> store.setExpiry(key, WriteCondition.version(version), ttl));
-    return changed.thenApply(
-        result ->
-            result.present() ? written(result, 204) : tagged(notFound(key), result.version()));
+    return changed.thenApply(result ->
+        result.present() ? written(result, 204) : tagged(notFound(key), result.version()));
   }
 
   /**

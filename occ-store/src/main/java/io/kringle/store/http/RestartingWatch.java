@@ -49,14 +49,13 @@ final class RestartingWatch {
     return CompletableFuture.<Listener>completedFuture(
             (changes, reached) -> deliver(changes, reached, opened))
         .thenCompose(each -> store.apply(position, each))
-        .whenComplete(
-            (watch, failure) -> {
-              if (failure == null) {
-                opened.complete(watch);
-              } else {
-                failed.accept(failure);
-              }
-            });
+        .whenComplete((watch, failure) -> {
+          if (failure == null) {
+            opened.complete(watch);
+          } else {
+            failed.accept(failure);
+          }
+        });
   }
 
   private CompletionStage<?> deliver(

@@ -108,10 +108,9 @@ final class TransactionHandler {
 
   private CompletionStage<Response> commit(KringleStore store) {
     Map<String, WriteCondition> conditions = new LinkedHashMap<>();
-    versions.forEach(
-        (key, version) ->
-            conditions.put(
-                key, version == 0 ? WriteCondition.ABSENT : WriteCondition.version(version)));
+    versions.forEach((key, version) ->
+        conditions.put(
+            key, version == 0 ? WriteCondition.ABSENT : WriteCondition.version(version)));
     List<StoreWrite> writes =
         operations.stream().flatMap(operation -> operation.write().stream()).toList();
     // The response may be large, so it is encoded neither on the node's loop nor on a connection's.

@@ -78,23 +78,21 @@ final class WatchStream {
     byte[] first = startsOver ? marker(GatewayStore.START, "reset") : new byte[0];
     return watch
         .open(lastId.orElse(GatewayStore.START))
-        .whenComplete(
-            (opened, failure) -> {
-              if (failure != null) {
-                release.run();
-              }
-            })
-        .thenApply(
-            opened ->
-                EventStream.response(
-                    request,
-                    first,
-                    stream.events,
-                    () -> {
-                      release.run();
-                      watch.close();
-                      stream.end(EndedJson.CLOSED);
-                    }));
+        .whenComplete((opened, failure) -> {
+          if (failure != null) {
+            release.run();
+          }
+        })
+        .thenApply(opened ->
+            EventStream.response(
+                request,
+                first,
+                stream.events,
+                () -> {
+                  release.run();
+                  watch.close();
+                  stream.end(EndedJson.CLOSED);
+                }));
   }
 
   /** Returns what frees the stream's share of the limits; call it once. */
@@ -119,10 +117,9 @@ final class WatchStream {
   private CompletionStage<Void> changed(List<StoreChange> changes, String position) {
     List<StoreChange> shown =
         changes.stream()
-            .filter(
-                change ->
-                    !(change instanceof StoreChange.Entry entry
-                        && entry.key().startsWith(Names.INTERNAL)))
+            .filter(change ->
+                !(change instanceof StoreChange.Entry entry
+                    && entry.key().startsWith(Names.INTERNAL)))
             .toList();
     // A client that has only a part of the first state must learn that it starts over.
     String within = hasPosition && !position.equals(GatewayStore.START) ? "" : GatewayStore.START;

@@ -31,9 +31,8 @@ final class CachedEntries {
             .ticker(world::now)
             .executor(Runnable::run)
             .maximumWeight(options.maxBytes())
-            .<String, Cached>weigher(
-                (key, cached) ->
-                    (int) Math.min(Integer.MAX_VALUE, Math.max(min, bytes(cached.entry()))))
+            .<String, Cached>weigher((key, cached) ->
+                (int) Math.min(Integer.MAX_VALUE, Math.max(min, bytes(cached.entry()))))
             .expireAfterWrite(options.maxAge())
             .build();
   }

@@ -49,12 +49,11 @@ final class KeyQueues<T> {
     private void startIfFirst(Optional<T> passedOn) {
       if (!hasStarted && isFirst()) {
         hasStarted = true;
-        later.add(
-            () -> {
-              if (!hasLeft) {
-                start.accept(passedOn);
-              }
-            });
+        later.add(() -> {
+          if (!hasLeft) {
+            start.accept(passedOn);
+          }
+        });
       }
     }
 
@@ -62,10 +61,9 @@ final class KeyQueues<T> {
     void leave(Optional<T> passedOn) {
       if (!hasLeft) {
         hasLeft = true;
-        keys.forEach(
-            key ->
-                queues.computeIfPresent(
-                    key, (same, queue) -> queue.remove(this) && queue.isEmpty() ? null : queue));
+        keys.forEach(key ->
+            queues.computeIfPresent(
+                key, (same, queue) -> queue.remove(this) && queue.isEmpty() ? null : queue));
         keys.forEach(key -> first(key).ifPresent(next -> next.startIfFirst(passedOn)));
       }
     }

@@ -79,9 +79,8 @@ public final class OneShotTransaction implements TransactionBody<Map<String, Ent
   private Stream<Map.Entry<String, WriteCondition>> allConditions() {
     Stream<Map.Entry<String, WriteCondition>> ofWrites =
         writes.stream()
-            .filter(
-                write ->
-                    write.value().isPresent() || !write.condition().equals(WriteCondition.PRESENT))
+            .filter(write ->
+                write.value().isPresent() || !write.condition().equals(WriteCondition.PRESENT))
             .filter(write -> !write.condition().equals(WriteCondition.NONE))
             .map(write -> Map.entry(write.key(), write.condition()));
     return Stream.concat(conditions.entrySet().stream(), ofWrites);
@@ -170,10 +169,9 @@ public final class OneShotTransaction implements TransactionBody<Map<String, Ent
       KeyValues store, Result<CommitResult> own, Consumer<Result<CommitResult>> done) {
     List<Write> probes =
         writes.stream()
-            .map(
-                write ->
-                    new Write(write.key(), WriteCondition.version(Long.MAX_VALUE), Optional.empty())
-                        .once(write.once()))
+            .map(write ->
+                new Write(write.key(), WriteCondition.version(Long.MAX_VALUE), Optional.empty())
+                    .once(write.once()))
             .toList();
     store.writeAll(
         probes,
@@ -194,16 +192,11 @@ public final class OneShotTransaction implements TransactionBody<Map<String, Ent
                             read ->
                                 done.accept(
                                     read.then(Result::all)
-                                        .map(
-                                            entries ->
-                                                new CommitResult(
-                                                    entries.stream()
-                                                        .map(Entry::toStoreEntry)
-                                                        .toList(),
-                                                    entries.isEmpty()
-                                                        ? replayed(outcomes)
-                                                        : List.of(),
-                                                    List.of()))));
+                                        .map(entries ->
+                                            new CommitResult(
+                                                entries.stream().map(Entry::toStoreEntry).toList(),
+                                                entries.isEmpty() ? replayed(outcomes) : List.of(),
+                                                List.of()))));
                       }
                     }));
   }

@@ -173,15 +173,14 @@ public final class Store implements KeyValues {
   private static StorePage page(KeyScan.Page found, List<Arc> skipped) {
     List<StoreEntry> entries =
         found.records().stream()
-            .map(
-                each ->
-                    new Entry(
-                        each.key(),
-                        each.version(),
-                        Optional.of(each.value()),
-                        each.contentType(),
-                        each.timeToLive(),
-                        each.fence()))
+            .map(each ->
+                new Entry(
+                    each.key(),
+                    each.version(),
+                    Optional.of(each.value()),
+                    each.contentType(),
+                    each.timeToLive(),
+                    each.fence()))
             .map(Entry::toStoreEntry)
             .toList();
     List<IdRange> missing =

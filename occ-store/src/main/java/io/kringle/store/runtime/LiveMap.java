@@ -110,10 +110,9 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
     return store
         .scanKeys(storeOptions(options))
         .onLoop()
-        .thenApply(
-            page ->
-                new KeyPage(
-                    page.keys().stream().map(this::mapKey).toList(), page.next(), page.missing()));
+        .thenApply(page ->
+            new KeyPage(
+                page.keys().stream().map(this::mapKey).toList(), page.next(), page.missing()));
   }
 
   private <S, R> KringleFuture<R> decoded(KringleFuture<S> stored, Function<S, R> read) {
@@ -145,14 +144,13 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
       String key, V value, WriteCondition condition, Optional<Duration> timeToLive) {
     return store
         .calls()
-        .validating(
-            () ->
-                store.put(
-                    storeKey(key),
-                    Bytes.of(type.write(value)),
-                    condition,
-                    timeToLive,
-                    type.contentType()));
+        .validating(() ->
+            store.put(
+                storeKey(key),
+                Bytes.of(type.write(value)),
+                condition,
+                timeToLive,
+                type.contentType()));
   }
 
   @Override
@@ -293,9 +291,8 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
 
   private <T, R> List<KeyResult<R>> results(List<KeyResult<T>> results, Function<T, R> conversion) {
     return results.stream()
-        .map(
-            each ->
-                new KeyResult<>(mapKey(each.key()), each.value().map(conversion), each.failure()))
+        .map(each ->
+            new KeyResult<>(mapKey(each.key()), each.value().map(conversion), each.failure()))
         .toList();
   }
 

@@ -167,12 +167,11 @@ record LiveStore(
   public KringleFuture<KeyPage> scanKeys(ScanOptions options) {
     return page(options, true)
         .onLoop()
-        .thenApply(
-            found ->
-                new KeyPage(
-                    found.entries().stream().map(StoreEntry::key).toList(),
-                    found.next(),
-                    found.missing()));
+        .thenApply(found ->
+            new KeyPage(
+                found.entries().stream().map(StoreEntry::key).toList(),
+                found.next(),
+                found.missing()));
   }
 
   /** Reads a page. A partial scan first finds out which ranges are unavailable. */
@@ -252,12 +251,10 @@ record LiveStore(
         .<List<Result<KeyValues.Entry>>>ask(
             "get_all", (stack, done) -> values.apply(stack).getAll(asked, done))
         .onLoop()
-        .thenApply(
-            found ->
-                IntStream.range(0, asked.size())
-                    .mapToObj(
-                        i -> result(asked.get(i), found.get(i), KeyValues.Entry::toStoreEntry))
-                    .toList());
+        .thenApply(found ->
+            IntStream.range(0, asked.size())
+                .mapToObj(i -> result(asked.get(i), found.get(i), KeyValues.Entry::toStoreEntry))
+                .toList());
   }
 
   @Override
@@ -268,19 +265,17 @@ record LiveStore(
   /** The function copies the arrays, unless a serializer has just made them. */
   KringleFuture<List<KeyResult<WriteResult>>> writeAll(
       List<StoreWrite> writes, Function<byte[], Bytes> take) {
-    return calls.validating(
-        () -> {
-          List<Write> asked = writes.stream().map(each -> stamped(write(each, take))).toList();
-          return calls
-              .<List<Result<WriteOutcome>>>ask(
-                  "write_all", (stack, done) -> values.apply(stack).writeAll(asked, done))
-              .onLoop()
-              .thenApply(
-                  outcomes ->
-                      IntStream.range(0, asked.size())
-                          .mapToObj(i -> result(asked.get(i), outcomes.get(i)))
-                          .toList());
-        });
+    return calls.validating(() -> {
+      List<Write> asked = writes.stream().map(each -> stamped(write(each, take))).toList();
+      return calls
+          .<List<Result<WriteOutcome>>>ask(
+              "write_all", (stack, done) -> values.apply(stack).writeAll(asked, done))
+          .onLoop()
+          .thenApply(outcomes ->
+              IntStream.range(0, asked.size())
+                  .mapToObj(i -> result(asked.get(i), outcomes.get(i)))
+                  .toList());
+    });
   }
 
   private static KeyResult<WriteResult> result(Write write, Result<WriteOutcome> outcome) {
@@ -339,35 +334,33 @@ record LiveStore(
   public <T> KringleFuture<T> transactAndGet(Function<Transaction, T> function) {
     TransactionFunction<T> runs =
         new TransactionFunction<>(CallerContext.capture().function(function), calls, token);
-    return calls.validating(
-        () -> {
-          TransactionFunction.checkNotNested(calls);
-          KringleFuture<TransactionBody.Committed<T>> call =
-              calls.ask(
-                  ApiOperation.of("transact"),
-                  Lane.of("transact"),
-                  runs::exception,
-                  (stack, done) ->
-                      values.apply(stack).transact(runs.on(transactions, stack, done), done));
-          calls.whenCancelled(call, runs::cancel);
-          return call.onLoop().thenApply(TransactionBody.Committed::result);
-        });
+    return calls.validating(() -> {
+      TransactionFunction.checkNotNested(calls);
+      KringleFuture<TransactionBody.Committed<T>> call =
+          calls.ask(
+              ApiOperation.of("transact"),
+              Lane.of("transact"),
+              runs::exception,
+              (stack, done) ->
+                  values.apply(stack).transact(runs.on(transactions, stack, done), done));
+      calls.whenCancelled(call, runs::cancel);
+      return call.onLoop().thenApply(TransactionBody.Committed::result);
+    });
   }
 
   @Override
   public KringleFuture<CommitResult> commit(
       Map<String, WriteCondition> conditions, List<StoreWrite> writes, List<String> reads) {
-    return calls.validating(
-        () -> {
-          List<Write> guarded =
-              writes.stream().map(each -> stamped(write(each, Arguments::copy))).toList();
-          OneShotTransaction body = new OneShotTransaction(conditions, guarded, reads);
-          Optional<Failure> violation = body.violation();
-          if (violation.isPresent()) {
-            return calls.failed(ApiFailures.of(violation.get()));
-          }
-          return calls.ask("commit", (stack, done) -> body.commit(values.apply(stack), done));
-        });
+    return calls.validating(() -> {
+      List<Write> guarded =
+          writes.stream().map(each -> stamped(write(each, Arguments::copy))).toList();
+      OneShotTransaction body = new OneShotTransaction(conditions, guarded, reads);
+      Optional<Failure> violation = body.violation();
+      if (violation.isPresent()) {
+        return calls.failed(ApiFailures.of(violation.get()));
+      }
+      return calls.ask("commit", (stack, done) -> body.commit(values.apply(stack), done));
+    });
   }
 
   @Override
@@ -477,30 +470,28 @@ record LiveStore(
       WriteCondition condition,
       Optional<Duration> timeToLive,
       Optional<String> contentType) {
-    return calls.validating(
-        () -> {
-          Write write =
-              new Write(Arguments.key(key), condition, Optional.of(value), timeToLive, contentType);
-          return send("put", write).onLoop().thenApply(outcome -> result(outcome, true));
-        });
+    return calls.validating(() -> {
+      Write write =
+          new Write(Arguments.key(key), condition, Optional.of(value), timeToLive, contentType);
+      return send("put", write).onLoop().thenApply(outcome -> result(outcome, true));
+    });
   }
 
   /** Puts at a version, and keeps the record's expiry. */
   KringleFuture<WriteResult> replace(
       String key, long version, byte[] value, Optional<String> contentType) {
-    return calls.validating(
-        () -> {
-          Write write =
-              new Write(
-                  Arguments.key(key),
-                  WriteCondition.version(version),
-                  Optional.of(Arguments.copy(value)),
-                  Optional.empty(),
-                  contentType,
-                  Optional.of(new Edit.KeepExpiry()),
-                  0);
-          return send("put", write).onLoop().thenApply(outcome -> result(outcome, true));
-        });
+    return calls.validating(() -> {
+      Write write =
+          new Write(
+              Arguments.key(key),
+              WriteCondition.version(version),
+              Optional.of(Arguments.copy(value)),
+              Optional.empty(),
+              contentType,
+              Optional.of(new Edit.KeepExpiry()),
+              0);
+      return send("put", write).onLoop().thenApply(outcome -> result(outcome, true));
+    });
   }
 
   private KringleFuture<WriteResult> delete(String key, WriteCondition condition) {

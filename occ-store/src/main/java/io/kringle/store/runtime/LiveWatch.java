@@ -107,24 +107,22 @@ final class LiveWatch implements StoreWatch {
   void reopen() {
     var unused =
         calls
-            .<Watch>ask(
-                (stack, done) -> {
-                  Watch known = current;
-                  if (known != null && stack.equals(openedOn)) {
-                    done.accept(Result.ok(known));
-                  } else {
-                    reset(stack);
-                    open(stack, ResumeToken.START, done);
-                  }
-                })
+            .<Watch>ask((stack, done) -> {
+              Watch known = current;
+              if (known != null && stack.equals(openedOn)) {
+                done.accept(Result.ok(known));
+              } else {
+                reset(stack);
+                open(stack, ResumeToken.START, done);
+              }
+            })
             .onLoop()
             .thenAccept(this::opened)
             .onLoop()
-            .exceptionally(
-                failure -> {
-                  LOG.warn("cannot resume watch '{}': {}", what.text(), failure.getMessage());
-                  throw new CompletionException(failure);
-                });
+            .exceptionally(failure -> {
+              LOG.warn("cannot resume watch '{}': {}", what.text(), failure.getMessage());
+              throw new CompletionException(failure);
+            });
   }
 
   private void opened(Watch watch) {
@@ -153,13 +151,12 @@ final class LiveWatch implements StoreWatch {
     } catch (Throwable thrown) {
       taking = CompletableFuture.failedFuture(thrown);
     }
-    return taking.handle(
-        (done, thrown) -> {
-          if (thrown != null) {
-            handlers.failed(name(what), thrown);
-          }
-          return null;
-        });
+    return taking.handle((done, thrown) -> {
+      if (thrown != null) {
+        handlers.failed(name(what), thrown);
+      }
+      return null;
+    });
   }
 
   private static StoreChange change(WatchEvent event) {
@@ -184,11 +181,10 @@ final class LiveWatch implements StoreWatch {
     return ending == null
         ? calls.expose(CompletableFuture.completedFuture(null))
         : calls
-            .<Boolean>cleanUp(
-                (stack, done) -> {
-                  ending.close();
-                  done.accept(Result.ok(true));
-                })
+            .<Boolean>cleanUp((stack, done) -> {
+              ending.close();
+              done.accept(Result.ok(true));
+            })
             .onLoop()
             .thenApply(ended -> null);
   }

@@ -42,13 +42,12 @@ final class PrefixDeletion {
 
   static KringleFuture<DeletedPage> start(
       KringleStore store, CallQueue calls, ScanOptions options, boolean allPages) {
-    return calls.validating(
-        () -> {
-          PrefixDeletion deletion = new PrefixDeletion(store, options, allPages);
-          KringleFuture<DeletedPage> result = calls.expose(deletion.start());
-          calls.whenCancelled(result, deletion::cancel);
-          return result;
-        });
+    return calls.validating(() -> {
+      PrefixDeletion deletion = new PrefixDeletion(store, options, allPages);
+      KringleFuture<DeletedPage> result = calls.expose(deletion.start());
+      calls.whenCancelled(result, deletion::cancel);
+      return result;
+    });
   }
 
   private CompletableFuture<DeletedPage> start() {
@@ -73,21 +72,19 @@ final class PrefixDeletion {
     var unused =
         listing
             .onLoop()
-            .thenCompose(
-                page ->
-                    store
-                        .writeAll(page.keys().stream().map(StoreWrite::delete).toList())
-                        .onLoop()
-                        .thenAccept(outcomes -> pageEnded(outcomes, page.next())))
+            .thenCompose(page ->
+                store
+                    .writeAll(page.keys().stream().map(StoreWrite::delete).toList())
+                    .onLoop()
+                    .thenAccept(outcomes -> pageEnded(outcomes, page.next())))
             .onLoop()
-            .exceptionally(
-                thrown -> {
-                  fail(
-                      ApiFailures.cause(thrown) instanceof CancellationException
-                          ? ApiFailures.of(CallWindows.CANCELLED)
-                          : ApiFailures.of(thrown));
-                  return null;
-                });
+            .exceptionally(thrown -> {
+              fail(
+                  ApiFailures.cause(thrown) instanceof CancellationException
+                      ? ApiFailures.of(CallWindows.CANCELLED)
+                      : ApiFailures.of(thrown));
+              return null;
+            });
   }
 
   /** Stops before the next page is deleted. */

@@ -56,37 +56,35 @@ final class TransactionFunction<T> {
   /** Returns the body for one instance of the node. */
   TransactionBody<T> on(Executor threads, ProtocolStack stack, Consumer<?> call) {
     return (reader, done) ->
-        threads.execute(
-            () -> {
-              LiveTransaction transaction =
-                  new LiveTransaction(keys -> read(stack, reader, keys), token);
-              TransactionBody.Decision<T> decision =
-                  transaction.end(
-                      isCancelled ? Result.failed(CallWindows.CANCELLED) : apply(transaction));
-              calls.enter(
-                  stack,
-                  () -> {
-                    CallWindows.resume(call);
-                    done.accept(
-                        isCancelled
-                            ? TransactionBody.Decision.failed(CallWindows.CANCELLED)
-                            : decision);
-                  });
-            });
+        threads.execute(() -> {
+          LiveTransaction transaction =
+              new LiveTransaction(keys -> read(stack, reader, keys), token);
+          TransactionBody.Decision<T> decision =
+              transaction.end(
+                  isCancelled ? Result.failed(CallWindows.CANCELLED) : apply(transaction));
+          calls.enter(
+              stack,
+              () -> {
+                CallWindows.resume(call);
+                done.accept(
+                    isCancelled
+                        ? TransactionBody.Decision.failed(CallWindows.CANCELLED)
+                        : decision);
+              });
+        });
   }
 
   /** The transaction has been admitted as a call, so its reads do not count against the limit. */
   private List<KeyValues.Entry> read(
       ProtocolStack owner, TransactionBody.Reader reader, List<String> keys) {
     return calls
-        .<List<KeyValues.Entry>>cleanUp(
-            (stack, done) -> {
-              if (stack.equals(owner)) {
-                reader.read(keys, done);
-              } else {
-                done.accept(Result.failed(Failure.Kind.UNAVAILABLE, "the node has restarted"));
-              }
-            })
+        .<List<KeyValues.Entry>>cleanUp((stack, done) -> {
+          if (stack.equals(owner)) {
+            reader.read(keys, done);
+          } else {
+            done.accept(Result.failed(Failure.Kind.UNAVAILABLE, "the node has restarted"));
+          }
+        })
         .await();
   }
 

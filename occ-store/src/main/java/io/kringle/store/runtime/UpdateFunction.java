@@ -49,17 +49,16 @@ record UpdateFunction(
   KeyValues.AsyncResolver on(
       Executor threads, CallQueue calls, ProtocolStack stack, Consumer<?> call) {
     return (current, done) ->
-        threads.execute(
-            () -> {
-              Result<Update<Bytes>> made =
-                  isCancelled.get() ? Result.failed(CANCELLED) : resolve(current);
-              calls.enter(
-                  stack,
-                  () -> {
-                    CallWindows.resume(call);
-                    done.accept(isCancelled.get() ? Result.failed(CANCELLED) : made);
-                  });
-            });
+        threads.execute(() -> {
+          Result<Update<Bytes>> made =
+              isCancelled.get() ? Result.failed(CANCELLED) : resolve(current);
+          calls.enter(
+              stack,
+              () -> {
+                CallWindows.resume(call);
+                done.accept(isCancelled.get() ? Result.failed(CANCELLED) : made);
+              });
+        });
   }
 
   // Justification for the broad catch: the caller of the update gets the exception as a cause.

@@ -117,21 +117,20 @@ final class WatchHttpTest {
     // A stream that its reader has left is noticed at a heartbeat: a try must not meet the last.
     Await.await()
         .pollInterval(Duration.ofSeconds(2))
-        .untilAsserted(
-            () -> {
-              HttpResponse<InputStream> one =
-                  CLIENT.send(at("/v1/watch?key=c"), BodyHandlers.ofInputStream());
-              HttpResponse<InputStream> two =
-                  CLIENT.send(at("/v1/watch?key=c"), BodyHandlers.ofInputStream());
-              HttpResponse<InputStream> three =
-                  CLIENT.send(at("/v1/watch?key=c"), BodyHandlers.ofInputStream());
-              one.body().close();
-              two.body().close();
-              three.body().close();
-              assertThat(one.statusCode()).isEqualTo(200);
-              assertThat(two.statusCode()).isEqualTo(200);
-              assertThat(three.statusCode()).isEqualTo(503);
-            });
+        .untilAsserted(() -> {
+          HttpResponse<InputStream> one =
+              CLIENT.send(at("/v1/watch?key=c"), BodyHandlers.ofInputStream());
+          HttpResponse<InputStream> two =
+              CLIENT.send(at("/v1/watch?key=c"), BodyHandlers.ofInputStream());
+          HttpResponse<InputStream> three =
+              CLIENT.send(at("/v1/watch?key=c"), BodyHandlers.ofInputStream());
+          one.body().close();
+          two.body().close();
+          three.body().close();
+          assertThat(one.statusCode()).isEqualTo(200);
+          assertThat(two.statusCode()).isEqualTo(200);
+          assertThat(three.statusCode()).isEqualTo(503);
+        });
   }
 
   @Test

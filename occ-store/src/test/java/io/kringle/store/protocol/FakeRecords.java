@@ -97,10 +97,8 @@ final class FakeRecords implements Records {
 
   /** Records refuse what no message could carry. */
   private <T> boolean isRefused(Optional<String> wrong, Consumer<Result<T>> done) {
-    wrong.ifPresent(
-        reason ->
-            world.after(
-                Duration.ZERO, () -> done.accept(Result.failed(Failure.Kind.INVALID, reason))));
+    wrong.ifPresent(reason ->
+        world.after(Duration.ZERO, () -> done.accept(Result.failed(Failure.Kind.INVALID, reason))));
     return wrong.isPresent();
   }
 
@@ -164,15 +162,13 @@ final class FakeRecords implements Records {
         timeout,
         result ->
             done.accept(
-                result.map(
-                    outcome ->
-                        new UpdateAttempt.Outcome(
-                            outcome,
-                            Optional.of(stored(write.key()))
-                                .filter(
-                                    current ->
-                                        conflictsBringTheRecord
-                                            && outcome instanceof WriteOutcome.Conflict)))));
+                result.map(outcome ->
+                    new UpdateAttempt.Outcome(
+                        outcome,
+                        Optional.of(stored(write.key()))
+                            .filter(current ->
+                                conflictsBringTheRecord
+                                    && outcome instanceof WriteOutcome.Conflict)))));
   }
 
   @Override
@@ -237,18 +233,11 @@ final class FakeRecords implements Records {
     return records.keySet().stream()
         .filter(key -> key.startsWith(prefix) && KeyScan.ORDER.compare(key, from) >= 0)
         .sorted(KeyScan.ORDER)
-        .flatMap(
-            key ->
-                stored(key).value().stream()
-                    .map(
-                        value ->
-                            new KeyScan.Listed(
-                                key,
-                                stored(key).version(),
-                                value,
-                                Optional.empty(),
-                                Optional.empty(),
-                                0)))
+        .flatMap(key ->
+            stored(key).value().stream()
+                .map(value ->
+                    new KeyScan.Listed(
+                        key, stored(key).version(), value, Optional.empty(), Optional.empty(), 0)))
         .toList();
   }
 

@@ -242,16 +242,15 @@ final class NearCacheTest {
     elsewhere(3, "v");
     get("k");
     Result<KeyValues.Updated> thrown =
-        outcome(
-            done ->
-                cache.update(
-                    "k",
-                    now -> {
-                      now.value().orElseThrow().array()[0] = 'X';
-                      throw new IllegalStateException("no");
-                    },
-                    UpdateOptions.DEFAULT,
-                    done));
+        outcome(done ->
+            cache.update(
+                "k",
+                now -> {
+                  now.value().orElseThrow().array()[0] = 'X';
+                  throw new IllegalStateException("no");
+                },
+                UpdateOptions.DEFAULT,
+                done));
     assertThat(failure(thrown).kind()).isEqualTo(Failure.Kind.REFUSED);
     records.failNextWrite(Failure.of(Failure.Kind.OUTCOME_UNKNOWN, "silence"), false);
     Result<KeyValues.Updated> unknown =
@@ -358,16 +357,14 @@ final class NearCacheTest {
     records.calls.clear();
     confirm();
     assertThat(
-            soon(
-                (Consumer<Result<List<Result<Entry>>>> done) ->
-                    cache.getAll(List.of("other", "k"), done)))
+            soon((Consumer<Result<List<Result<Entry>>>> done) ->
+                cache.getAll(List.of("other", "k"), done)))
         .containsExactly(
             Result.ok(new Entry("other", 0, Optional.empty())), Result.ok(entry(3, "three")));
     assertThat(records.calls).containsExactly("read all [other] within 5000");
     assertThat(
-            soon(
-                (Consumer<Result<List<Result<Entry>>>> done) ->
-                    cache.getAll(List.of("other", "k"), done)))
+            soon((Consumer<Result<List<Result<Entry>>>> done) ->
+                cache.getAll(List.of("other", "k"), done)))
         .hasSize(2);
     assertThat(records.calls).as("both are held now").hasSize(1);
   }
@@ -381,9 +378,8 @@ final class NearCacheTest {
             new Write("k", WriteCondition.ABSENT, Optional.of(bytes("lost"))),
             new Write("other", WriteCondition.NONE, Optional.of(bytes("won"))));
     assertThat(
-            soon(
-                (Consumer<Result<List<Result<WriteOutcome>>>> done) ->
-                    cache.writeAll(writes, done)))
+            soon((Consumer<Result<List<Result<WriteOutcome>>>> done) ->
+                cache.writeAll(writes, done)))
         .hasSize(2);
     records.calls.clear();
     assertThat(get("other")).isEqualTo(new Entry("other", 1, Optional.of(bytes("won"))));

@@ -98,14 +98,13 @@ final class QueuedUpdatesTest {
     assertThat(records.stored("k").version()).as("written, but not yet reported").isEqualTo(1);
     records.store("k", 2, Optional.of(Bytes.utf8("newer")));
     List<String> seen = new ArrayList<>();
-    start(
-        current -> {
-          seen.add(text(current));
-          if (throwing) {
-            throw new IllegalStateException("no");
-          }
-          return Update.none();
-        });
+    start(current -> {
+      seen.add(text(current));
+      if (throwing) {
+        throw new IllegalStateException("no");
+      }
+      return Update.none();
+    });
     run(1_000);
     assertThat(seen).containsExactly("newer");
   }
@@ -135,16 +134,15 @@ final class QueuedUpdatesTest {
 
   @Test
   void resolverCanAwaitUpdateOfSameKey() {
-    startAsync(
-        (current, done) -> {
-          Result<Update<Bytes>> outer = append("outer").result(current);
-          if (current.version() > 0) {
-            done.accept(outer);
-          } else {
-            fixture.store.update(
-                "k", append("inner "), UpdateOptions.DEFAULT, inner -> done.accept(outer));
-          }
-        });
+    startAsync((current, done) -> {
+      Result<Update<Bytes>> outer = append("outer").result(current);
+      if (current.version() > 0) {
+        done.accept(outer);
+      } else {
+        fixture.store.update(
+            "k", append("inner "), UpdateOptions.DEFAULT, inner -> done.accept(outer));
+      }
+    });
     run(200);
     assertThat(values()).containsExactly("inner outer");
   }

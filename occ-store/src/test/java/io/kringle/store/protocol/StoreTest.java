@@ -174,13 +174,12 @@ final class StoreTest {
     for (String cursor : List.of("", "?", "k.?", "k.____", "AAAA")) {
       Failure refused =
           failure(
-              fixture.<StorePage>await(
-                  done ->
-                      store.scan(
-                          ScanOptions.prefix("").withAfter(Optional.of(cursor)),
-                          false,
-                          List.of(),
-                          done)));
+              fixture.<StorePage>await(done ->
+                  store.scan(
+                      ScanOptions.prefix("").withAfter(Optional.of(cursor)),
+                      false,
+                      List.of(),
+                      done)));
       assertThat(refused.kind()).as(cursor).isEqualTo(Failure.Kind.INVALID);
       assertThat(refused.message()).contains("the cursor of the previous page");
     }
@@ -192,9 +191,8 @@ final class StoreTest {
     for (int limit : List.of(-1, 0, 1_001)) {
       Failure refused =
           failure(
-              fixture.<StorePage>await(
-                  done ->
-                      store.scan(ScanOptions.prefix("").withLimit(limit), false, List.of(), done)));
+              fixture.<StorePage>await(done ->
+                  store.scan(ScanOptions.prefix("").withLimit(limit), false, List.of(), done)));
       assertThat(refused.message()).contains("between 1 and 1000").contains(String.valueOf(limit));
     }
   }

@@ -71,12 +71,11 @@ final class TransactionsTest {
   }
 
   private KringleFuture<Void> transfer(KringleStore via, int from, int to) {
-    return via.transact(
-        tx -> {
-          TransactionalMap<Integer> balances = tx.map(accounts);
-          balances.update("" + from, old -> Update.set(old.orElse(0) - 1));
-          balances.update("" + to, old -> Update.set(old.orElse(0) + 1));
-        });
+    return via.transact(tx -> {
+      TransactionalMap<Integer> balances = tx.map(accounts);
+      balances.update("" + from, old -> Update.set(old.orElse(0) - 1));
+      balances.update("" + to, old -> Update.set(old.orElse(0) + 1));
+    });
   }
 
   @Test
@@ -86,16 +85,15 @@ final class TransactionsTest {
 
     List<String> seen =
         client
-            .transactAndGet(
-                tx -> {
-                  tx.put("a", "1");
-                  tx.put("b", tx.get("a").text().orElseThrow() + "2");
-                  tx.delete("gone");
-                  tx.delete("never");
-                  return tx.getAll(List.of("b", "gone")).stream()
-                      .map(entry -> entry.text().orElse("none"))
-                      .toList();
-                })
+            .transactAndGet(tx -> {
+              tx.put("a", "1");
+              tx.put("b", tx.get("a").text().orElseThrow() + "2");
+              tx.delete("gone");
+              tx.delete("never");
+              return tx.getAll(List.of("b", "gone")).stream()
+                  .map(entry -> entry.text().orElse("none"))
+                  .toList();
+            })
             .await();
 
     assertThat(seen).containsExactly("12", "none");
@@ -106,13 +104,12 @@ final class TransactionsTest {
   @Test
   void functionRunsAgainAfterAKeyThatItOnlyReadHasChanged() {
     store
-        .transact(
-            tx -> {
-              tx.put("copy", tx.get("source").text().orElse("none"));
-              if (runs.incrementAndGet() == 1) {
-                other.put("source", "new").await();
-              }
-            })
+        .transact(tx -> {
+          tx.put("copy", tx.get("source").text().orElse("none"));
+          if (runs.incrementAndGet() == 1) {
+            other.put("source", "new").await();
+          }
+        })
         .await();
 
     assertThat(text("copy")).isEqualTo("new");
@@ -124,18 +121,16 @@ final class TransactionsTest {
   @Test
   void exceptionReachesTheCallerOnlyAfterConsistentReads() {
     KringleFuture<Void> call =
-        store.transact(
-            tx -> {
-              boolean hasA = tx.get("a").isPresent();
-              if (runs.incrementAndGet() == 1) {
-                other
-                    .commit(Map.of(), List.of(StoreWrite.put("a", ONE), StoreWrite.put("b", ONE)))
-                    .await();
-              }
-              tx.put("c", "x");
-              throw new IllegalStateException(
-                  hasA == tx.get("b").isPresent() ? "consistent" : "torn");
-            });
+        store.transact(tx -> {
+          boolean hasA = tx.get("a").isPresent();
+          if (runs.incrementAndGet() == 1) {
+            other
+                .commit(Map.of(), List.of(StoreWrite.put("a", ONE), StoreWrite.put("b", ONE)))
+                .await();
+          }
+          tx.put("c", "x");
+          throw new IllegalStateException(hasA == tx.get("b").isPresent() ? "consistent" : "torn");
+        });
 
     assertFails(Kind.REFUSED, call).havingCause().withMessage("consistent");
     assertThat(text("c")).isEqualTo("none");
@@ -145,10 +140,9 @@ final class TransactionsTest {
   void serviceExceptionIsPassedOn() {
     assertFails(
         Kind.SERVICE_ERROR,
-        store.transact(
-            tx -> {
-              throw new ServiceException("no-funds");
-            }));
+        store.transact(tx -> {
+          throw new ServiceException("no-funds");
+        }));
   }
 
   @Test
@@ -180,13 +174,12 @@ final class TransactionsTest {
     store.put("removed", "x", MINUTE).await();
 
     store
-        .transact(
-            tx -> {
-              tx.update("kept", old -> Update.set(ONE));
-              tx.put("removed", ONE);
-              tx.put("set", ONE, MINUTE);
-              tx.update("set", old -> Update.set(ONE));
-            })
+        .transact(tx -> {
+          tx.update("kept", old -> Update.set(ONE));
+          tx.put("removed", ONE);
+          tx.put("set", ONE, MINUTE);
+          tx.update("set", old -> Update.set(ONE));
+        })
         .await();
     assertThat(List.of(text("kept"), text("set"))).containsOnly("1");
     ring.run(MINUTE);
@@ -248,12 +241,11 @@ final class TransactionsTest {
       calls.add(
           ring.node(i % 3)
               .store()
-              .transact(
-                  tx -> {
-                    runs.incrementAndGet();
-                    tx.getAll(keys)
-                        .forEach(entry -> tx.put(entry.key(), entry.text().orElse("") + "x"));
-                  }));
+              .transact(tx -> {
+                runs.incrementAndGet();
+                tx.getAll(keys)
+                    .forEach(entry -> tx.put(entry.key(), entry.text().orElse("") + "x"));
+              }));
     }
     calls.forEach(KringleFuture::await);
 
@@ -274,11 +266,10 @@ final class TransactionsTest {
 
     assertFails(
         Kind.FENCED,
-        store.transact(
-            tx -> {
-              tx.map(accounts.guardedBy(5)).put("1", 1);
-              tx.map(accounts).update("1", old -> Update.set(old.orElseThrow() + 1));
-            }));
+        store.transact(tx -> {
+          tx.map(accounts.guardedBy(5)).put("1", 1);
+          tx.map(accounts).update("1", old -> Update.set(old.orElseThrow() + 1));
+        }));
   }
 
   @Test
@@ -297,13 +288,12 @@ final class TransactionsTest {
     ring.run(Duration.ofSeconds(1));
 
     store
-        .transact(
-            tx -> {
-              runs.incrementAndGet();
-              tx.map(accounts).getAll(keys(Transaction.MAX_KEYS));
-              ring.node(0).clock().sleep(Duration.ofMillis(300));
-              keys(Transaction.MAX_KEYS).forEach(key -> tx.map(accounts).put(key, 0));
-            })
+        .transact(tx -> {
+          runs.incrementAndGet();
+          tx.map(accounts).getAll(keys(Transaction.MAX_KEYS));
+          ring.node(0).clock().sleep(Duration.ofMillis(300));
+          keys(Transaction.MAX_KEYS).forEach(key -> tx.map(accounts).put(key, 0));
+        })
         .await();
     isOver.set(true);
 
@@ -328,12 +318,10 @@ final class TransactionsTest {
   private void assertRejected(Kind kind, String reason, Consumer<Transaction> misuse) {
     assertFails(
             kind,
-            store.transact(
-                tx -> {
-                  tx.put("0", "x");
-                  assertThatExceptionOfType(KringleException.class)
-                      .isThrownBy(() -> misuse.accept(tx));
-                }))
+            store.transact(tx -> {
+              tx.put("0", "x");
+              assertThatExceptionOfType(KringleException.class).isThrownBy(() -> misuse.accept(tx));
+            }))
         .withMessageContaining(reason);
     assertThat(text("0")).isEqualTo("none");
   }
@@ -378,11 +366,10 @@ final class TransactionsTest {
   void transactionCannotBeUsedAfterItsFunctionHasReturned() {
     Transaction leaked =
         store
-            .transactAndGet(
-                tx -> {
-                  tx.get("a");
-                  return tx;
-                })
+            .transactAndGet(tx -> {
+              tx.get("a");
+              return tx;
+            })
             .await();
 
     assertThatExceptionOfType(KringleException.class)
@@ -393,11 +380,10 @@ final class TransactionsTest {
   @Test
   void functionThatOutlastsTheTimeLimitWritesNothing() {
     KringleFuture<Void> call =
-        store.transact(
-            tx -> {
-              tx.put("a", "x");
-              ring.node(0).clock().sleep(MINUTE);
-            });
+        store.transact(tx -> {
+          tx.put("a", "x");
+          ring.node(0).clock().sleep(MINUTE);
+        });
 
     assertFails(Kind.UNAVAILABLE, call).withMessageContaining("time limit");
     ring.run(MINUTE);

@@ -67,20 +67,19 @@ final class UpdateContentionTest {
     AtomicInteger attempts = new AtomicInteger();
     node.store()
         .update(KEY, current -> next(current, attempts))
-        .whenComplete(
-            (result, failure) -> {
-              if (failure == null) {
-                total++;
-                written[number]++;
-                mostAttempts = Math.max(mostAttempts, attempts.get());
+        .whenComplete((result, failure) -> {
+          if (failure == null) {
+            total++;
+            written[number]++;
+            mostAttempts = Math.max(mostAttempts, attempts.get());
 
-              } else {
-                failures++;
-              }
-              if (total + failures < UPDATES) {
-                update(node, number);
-              }
-            });
+          } else {
+            failures++;
+          }
+          if (total + failures < UPDATES) {
+            update(node, number);
+          }
+        });
   }
 
   private static Update<byte[]> next(Optional<byte[]> current, AtomicInteger attempts) {

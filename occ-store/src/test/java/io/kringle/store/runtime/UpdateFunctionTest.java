@@ -29,10 +29,9 @@ final class UpdateFunctionTest {
                 throw thrown;
               });
       var transaction =
-          store.transact(
-              tx -> {
-                throw thrown;
-              });
+          store.transact(tx -> {
+            throw thrown;
+          });
 
       for (KringleFuture<?> call : List.of(update, transaction)) {
         assertThatExceptionOfType(ServiceException.class)

@@ -33,15 +33,13 @@ final class AnycastAcceptor implements TopicHandler {
     AnycastAcceptor acceptor = new AnycastAcceptor();
     return request
         .after(request.node().topics().onLoop().subscribe(topic, acceptor))
-        .thenCompose(
-            subscription ->
-                Responses.catching(() -> acceptor.serve(request, topic, subscription::cancel))
-                    .whenComplete(
-                        (response, failure) -> {
-                          if (failure != null) {
-                            subscription.cancel();
-                          }
-                        }));
+        .thenCompose(subscription ->
+            Responses.catching(() -> acceptor.serve(request, topic, subscription::cancel))
+                .whenComplete((response, failure) -> {
+                  if (failure != null) {
+                    subscription.cancel();
+                  }
+                }));
   }
 
   private CompletionStage<Response> serve(Request request, String topic, Runnable unsubscribe) {
@@ -88,11 +86,10 @@ final class AnycastAcceptor implements TopicHandler {
             AnycastOptions.MAX_TIMEOUT,
             () -> true)
         .thenApply(Optional::of)
-        .exceptionallyCompose(
-            thrown ->
-                ProblemException.unwrap(thrown) instanceof UnfinishedException unfinished
-                        && unfinished.hasStarted()
-                    ? new CompletableFuture<>()
-                    : CompletableFuture.failedFuture(thrown));
+        .exceptionallyCompose(thrown ->
+            ProblemException.unwrap(thrown) instanceof UnfinishedException unfinished
+                    && unfinished.hasStarted()
+                ? new CompletableFuture<>()
+                : CompletableFuture.failedFuture(thrown));
   }
 }

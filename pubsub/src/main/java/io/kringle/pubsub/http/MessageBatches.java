@@ -56,19 +56,17 @@ final class MessageBatches {
       results.add(
           request
               .cancelOnDisconnect(publishOne(request, topic, key, payload, headers))
-              .thenApply(
-                  done ->
-                      new TopicJson.Result(
-                          202, Optional.of(done.sequence()), Optional.empty(), Optional.empty()))
+              .thenApply(done ->
+                  new TopicJson.Result(
+                      202, Optional.of(done.sequence()), Optional.empty(), Optional.empty()))
               .exceptionally(MessageBatches::failed)
               .toCompletableFuture());
     }
     return Responses.ok(
         request
             .after(CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new)))
-            .thenApply(
-                done ->
-                    new TopicJson.Results(results.stream().map(CompletableFuture::join).toList())));
+            .thenApply(done ->
+                new TopicJson.Results(results.stream().map(CompletableFuture::join).toList())));
   }
 
   static CompletionStage<PublishResult> publishOne(

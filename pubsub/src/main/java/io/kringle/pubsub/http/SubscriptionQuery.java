@@ -90,18 +90,17 @@ record SubscriptionQuery(
         lastId.<Start>map(id -> new Start.Resume(id.sequence())).orElseGet(() -> from(query));
     boolean acceptsAnycasts =
         query.choice("accept", "anycast", Map.of("anycast", true)).orElse(false);
-    return validated(
-        () -> {
-          SubscribeOptions options = SubscribeOptions.DEFAULT.from(start);
-          return new SubscriptionQuery(
-              durable.map(options::durable).orElse(options),
-              group,
-              join(request, start),
-              acceptsAnycasts,
-              isAcknowledged,
-              query.text("subscriber").map(id -> new Client(id.hashCode(), isReconnecting)),
-              lastId);
-        });
+    return validated(() -> {
+      SubscribeOptions options = SubscribeOptions.DEFAULT.from(start);
+      return new SubscriptionQuery(
+          durable.map(options::durable).orElse(options),
+          group,
+          join(request, start),
+          acceptsAnycasts,
+          isAcknowledged,
+          query.text("subscriber").map(id -> new Client(id.hashCode(), isReconnecting)),
+          lastId);
+    });
   }
 
   /** Returns whether the subscriber takes messages that another subscriber then does not get. */

@@ -106,9 +106,8 @@ public final class TopicRoutes implements RouteProvider {
                 "[describes](#managing-topics) a topic and its consumers")
             .statuses(200, 404)
             .returns(TopicStatus.class)
-            .to(
-                (request, topic) ->
-                    okOr404(request.node().topics().describe(topic), absent(topic))),
+            .to((request, topic) ->
+                okOr404(request.node().topics().describe(topic), absent(topic))),
         delete(
                 "deleteTopic",
                 TopicPaths.TOPIC,
@@ -116,9 +115,8 @@ public final class TopicRoutes implements RouteProvider {
                 "[deletes](#managing-topics) a topic's messages and offsets")
             .statuses(204, 404)
             .longRunning()
-            .to(
-                (request, topic) ->
-                    noContentOr404(request.node().topics().delete(topic), absent(topic))),
+            .to((request, topic) ->
+                noContentOr404(request.node().topics().delete(topic), absent(topic))),
         post("publish", TopicPaths.TOPIC, PUBLISH, "[publishes](#publishing) a message")
             .statuses(202, 413, 415)
             .messageHeaders(IdempotencyKey.HEADER)
@@ -246,11 +244,10 @@ public final class TopicRoutes implements RouteProvider {
             request.messageHeaders());
     Optional<Integer> acceptors = query.count("acceptors");
     KringleTopics topics = request.node().topics();
-    return request.read(
-        payload ->
-            acceptors.isPresent()
-                ? ok(topics.manycast(topic, payload, acceptors.get(), options))
-                : topics.anycast(topic, payload, options).thenApply(Responses::bytes));
+    return request.read(payload ->
+        acceptors.isPresent()
+            ? ok(topics.manycast(topic, payload, acceptors.get(), options))
+            : topics.anycast(topic, payload, options).thenApply(Responses::bytes));
   }
 
   private static CompletionStage<Response> setRetention(Request request, String topic) {
@@ -293,9 +290,8 @@ public final class TopicRoutes implements RouteProvider {
         request
             .after(topics.deadLetters(topic, group, after))
             .thenApply(found -> found.stream().map(TopicRoutes::deadLetter).toList())
-            .thenApply(
-                letters ->
-                    new TopicJson.DeadLetterPage(topics.deadLetterTopic(topic, group), letters)));
+            .thenApply(letters ->
+                new TopicJson.DeadLetterPage(topics.deadLetterTopic(topic, group), letters)));
   }
 
   private static TopicJson.DeadLetter deadLetter(TopicMessage message) {
@@ -323,15 +319,14 @@ public final class TopicRoutes implements RouteProvider {
   private static CompletionStage<Response> broadcast(Request request) {
     Optional<Integer> hops = request.query().count("flood");
     KringleBroadcasts broadcasts = request.node().broadcasts();
-    return request.read(
-        payload ->
-            request.charging(
-                GatewayCallers.BROADCASTS,
-                () ->
-                    hops.isPresent()
-                        ? broadcasts
-                            .flood(payload, hops.get())
-                            .thenApply(count -> json(202, new TopicJson.Flooded(count)))
-                        : ok(broadcasts.broadcast(payload, request.settings().timeout()))));
+    return request.read(payload ->
+        request.charging(
+            GatewayCallers.BROADCASTS,
+            () ->
+                hops.isPresent()
+                    ? broadcasts
+                        .flood(payload, hops.get())
+                        .thenApply(count -> json(202, new TopicJson.Flooded(count)))
+                    : ok(broadcasts.broadcast(payload, request.settings().timeout()))));
   }
 }

@@ -59,41 +59,35 @@ final class TopicStreams {
                 .thenApply(member -> new Opened(Optional.empty(), member::leave))
             : topics
                 .subscribe(topic, subscriber, options.subscribe().buffer(buffer, slot.bytes()))
-                .thenApply(
-                    made ->
-                        new Opened(Optional.of(subscriber.idOf(made.first() - 1)), made::cancel));
+                .thenApply(made ->
+                    new Opened(Optional.of(subscriber.idOf(made.first() - 1)), made::cancel));
     return opened
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(problem(failure, options)))
-        .whenComplete(
-            (stream, failure) -> {
-              if (failure != null) {
+        .whenComplete((stream, failure) -> {
+          if (failure != null) {
+            slot.release();
+            subscriber.events().end();
+          } else {
+            // The stream itself ends only once the client has read what is queued.
+            var unused = subscriber.left().thenRun(stream.cancel());
+          }
+        })
+        .thenApply(stream -> {
+          if (options.isAcknowledged()) {
+            OpenStream open = StreamRegistry.of(request.context()).add(request, topic, subscriber);
+            return open.respond(
+                subscribed(stream, options, Optional.of(open.path())), subscriber.events(), slot);
+          }
+          slot.onShutdown(() -> subscriber.retire(EndedJson.NODE_STOPS));
+          return EventStream.response(
+              request,
+              subscribed(stream, options, Optional.empty()),
+              subscriber.events(),
+              () -> {
                 slot.release();
-                subscriber.events().end();
-              } else {
-                // The stream itself ends only once the client has read what is queued.
-                var unused = subscriber.left().thenRun(stream.cancel());
-              }
-            })
-        .thenApply(
-            stream -> {
-              if (options.isAcknowledged()) {
-                OpenStream open =
-                    StreamRegistry.of(request.context()).add(request, topic, subscriber);
-                return open.respond(
-                    subscribed(stream, options, Optional.of(open.path())),
-                    subscriber.events(),
-                    slot);
-              }
-              slot.onShutdown(() -> subscriber.retire(EndedJson.NODE_STOPS));
-              return EventStream.response(
-                  request,
-                  subscribed(stream, options, Optional.empty()),
-                  subscriber.events(),
-                  () -> {
-                    slot.release();
-                    subscriber.disconnect();
-                  });
-            });
+                subscriber.disconnect();
+              });
+        });
   }
 
   private static Throwable problem(Throwable failure, SubscriptionQuery options) {

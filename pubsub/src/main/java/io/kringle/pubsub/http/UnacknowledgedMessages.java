@@ -93,13 +93,12 @@ final class UnacknowledgedMessages {
 
   /** Runs without the lock, since completing a future runs foreign code. */
   private int complete(Map<Long, CompletableFuture<Void>> acknowledged) {
-    acknowledged.forEach(
-        (sequence, one) -> {
-          acknowledgements.incrementAndGet();
-          if (!one.complete(null)) {
-            addLate(sequence);
-          }
-        });
+    acknowledged.forEach((sequence, one) -> {
+      acknowledgements.incrementAndGet();
+      if (!one.complete(null)) {
+        addLate(sequence);
+      }
+    });
     return acknowledged.size();
   }
 

@@ -101,10 +101,9 @@ final class ConsumerLeader implements ServiceState {
         .command(DeleteConsumer.class, ConsumerLeader::delete)
         .describedAs(items -> "the offset of a consumer group or durable subscription")
         // The holder and the tombstone belong to the original ring.
-        .onRestore(
-            (key, item) ->
-                Optional.of(item)
-                    .filter(any -> key.equals(CommittedOffset.KEY) || key.equals(HoldState.KEY)))
+        .onRestore((key, item) ->
+            Optional.of(item)
+                .filter(any -> key.equals(CommittedOffset.KEY) || key.equals(HoldState.KEY)))
         .start(topics.services());
   }
 
@@ -172,11 +171,10 @@ final class ConsumerLeader implements ServiceState {
 
   private boolean advances(Commit commit) {
     return offset()
-        .map(
-            stored ->
-                commit.epoch() == stored.epoch()
-                    ? commit.offset() > stored.low()
-                    : commit.epoch() > stored.epoch())
+        .map(stored ->
+            commit.epoch() == stored.epoch()
+                ? commit.offset() > stored.low()
+                : commit.epoch() > stored.epoch())
         .orElse(true);
   }
 

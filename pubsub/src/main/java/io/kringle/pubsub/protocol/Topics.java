@@ -357,12 +357,11 @@ public final class Topics implements TopicOperations {
     topics
         .largestUser()
         .filter(FairShare.Largest::isNearShare)
-        .ifPresent(
-            most ->
-                report.action(
-                    Finding.TOKEN_NEAR_SHARE,
-                    "token %s holds %d %% of the room for topics with subscribers, and may hold 75 %%; raise -Xmx, or add nodes"
-                        .formatted(most.user(), most.percent())));
+        .ifPresent(most ->
+            report.action(
+                Finding.TOKEN_NEAR_SHARE,
+                "token %s holds %d %% of the room for topics with subscribers, and may hold 75 %%; raise -Xmx, or add nodes"
+                    .formatted(most.user(), most.percent())));
   }
 
   public TopicsStats stats() {

@@ -70,19 +70,17 @@ record LiveBroadcasts(
 
   @Override
   public KringleFuture<BroadcastReach> broadcast(byte[] payload, Duration timeout) {
-    return calls.validating(
-        () -> {
-          Bytes bytes = Arguments.copy(payload);
-          Arguments.timeout(timeout);
-          long begun = calls.nanos();
-          return calls.ask(
-              ApiOperation.of("broadcast"),
-              new Lane("broadcast", null, timeout, true),
-              ApiFailures::of,
-              (stack, done) ->
-                  TopicsLayer.broadcasts(stack)
-                      .broadcast(bytes, calls.timeLeft(begun, timeout), done));
-        });
+    return calls.validating(() -> {
+      Bytes bytes = Arguments.copy(payload);
+      Arguments.timeout(timeout);
+      long begun = calls.nanos();
+      return calls.ask(
+          ApiOperation.of("broadcast"),
+          new Lane("broadcast", null, timeout, true),
+          ApiFailures::of,
+          (stack, done) ->
+              TopicsLayer.broadcasts(stack).broadcast(bytes, calls.timeLeft(begun, timeout), done));
+    });
   }
 
   @Override
@@ -139,12 +137,11 @@ record LiveBroadcasts(
       }
       waiting.incrementAndGet();
       waitingBytes.addAndGet(size);
-      lane.execute(
-          () -> {
-            waiting.decrementAndGet();
-            waitingBytes.addAndGet(-size);
-            handler.accept(message);
-          });
+      lane.execute(() -> {
+        waiting.decrementAndGet();
+        waitingBytes.addAndGet(-size);
+        handler.accept(message);
+      });
       return true;
     }
   }

@@ -119,12 +119,11 @@ abstract class LiveConsumer {
     long startedAt = calls.nanos();
     connect()
         .onLoop()
-        .whenComplete(
-            (connected, failure) -> {
-              if (failure != null) {
-                notReopened(ApiFailures.of(failure), Duration.ofNanos(calls.nanos() - startedAt));
-              }
-            });
+        .whenComplete((connected, failure) -> {
+          if (failure != null) {
+            notReopened(ApiFailures.of(failure), Duration.ofNanos(calls.nanos() - startedAt));
+          }
+        });
   }
 
   /** If the new stack has failed too, the next one connects. */
@@ -154,11 +153,10 @@ abstract class LiveConsumer {
   /** Notifies the handler of the end, after the messages that are already queued. */
   final void end(KringleException reason) {
     topics.consumers().remove(this);
-    lane.execute(
-        () -> {
-          closed = true;
-          handler.ended(reason);
-        });
+    lane.execute(() -> {
+      closed = true;
+      handler.ended(reason);
+    });
   }
 
   final KringleFuture<Void> disconnect() {
@@ -188,9 +186,8 @@ abstract class LiveConsumer {
     Handlers.call(
         () ->
             call(message(event), this::accept)
-                .whenComplete(
-                    (value, failure) ->
-                        handled.accept(Optional.ofNullable(failure).map(this::rejection))),
+                .whenComplete((value, failure) ->
+                    handled.accept(Optional.ofNullable(failure).map(this::rejection))),
         error -> handled.accept(Optional.of(rejection(error))));
   }
 
@@ -240,19 +237,16 @@ abstract class LiveConsumer {
             Long.toString(message.sequence()),
             message.delivery(),
             message.headers());
-    return Handlers.stageOf(
-            () ->
-                calls
-                    .tracing()
-                    .callAsync(
-                        call,
-                        () -> Objects.requireNonNull(method.apply(message), "it returned null")))
-        .whenComplete(
-            (value, failure) -> {
-              if (failure != null) {
-                topics.handlers().failed(name, call.describe(), failure);
-              }
-            });
+    return Handlers.stageOf(() ->
+            calls
+                .tracing()
+                .callAsync(
+                    call, () -> Objects.requireNonNull(method.apply(message), "it returned null")))
+        .whenComplete((value, failure) -> {
+          if (failure != null) {
+            topics.handlers().failed(name, call.describe(), failure);
+          }
+        });
   }
 
   static TopicMessage message(TopicOperations.Event event) {

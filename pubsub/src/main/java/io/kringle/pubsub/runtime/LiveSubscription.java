@@ -168,17 +168,16 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
               calls.enter(stack, () -> decide.accept(verdict));
             };
         long since = calls.nanos();
-        lane.execute(
-            () -> {
-              // Under overload every offer waits this long, so the handler needs the other half.
-              if (Duration.ofNanos(calls.nanos() - since).compareTo(timeout.dividedBy(2)) > 0) {
-                decided.accept(refused("the subscriber is overloaded"));
-              } else {
-                Handlers.call(
-                    () -> offer(message(event)).thenAccept(decided),
-                    error -> decided.accept(refusal(error)));
-              }
-            });
+        lane.execute(() -> {
+          // Under overload every offer waits this long, so the handler needs the other half.
+          if (Duration.ofNanos(calls.nanos() - since).compareTo(timeout.dividedBy(2)) > 0) {
+            decided.accept(refused("the subscriber is overloaded"));
+          } else {
+            Handlers.call(
+                () -> offer(message(event)).thenAccept(decided),
+                error -> decided.accept(refusal(error)));
+          }
+        });
       }
     };
   }
@@ -189,17 +188,16 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
    */
   private CompletionStage<Void> deliver(TopicOperations.Event event) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    inOrder(
-        retry ->
-            handle(
-                event,
-                failure -> {
-                  if (failure.isEmpty() || (retries.isEmpty() && !isClosed())) {
-                    done.complete(null);
-                  } else if (!isClosed()) {
-                    retry.run();
-                  }
-                }));
+    inOrder(retry ->
+        handle(
+            event,
+            failure -> {
+              if (failure.isEmpty() || (retries.isEmpty() && !isClosed())) {
+                done.complete(null);
+              } else if (!isClosed()) {
+                retry.run();
+              }
+            }));
     return done;
   }
 

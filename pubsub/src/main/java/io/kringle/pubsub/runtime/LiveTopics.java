@@ -116,14 +116,13 @@ record LiveTopics(
   @Override
   public KringleFuture<PublishResult> publishChecked(
       String topic, String key, byte[] payload, Headers headers) {
-    return calls.validating(
-        () ->
-            publish(
-                topic,
-                Optional.of(Arguments.key(key)),
-                RequestKey.fingerprintOf(payload),
-                Arguments.copy(payload),
-                headers));
+    return calls.validating(() ->
+        publish(
+            topic,
+            Optional.of(Arguments.key(key)),
+            RequestKey.fingerprintOf(payload),
+            Arguments.copy(payload),
+            headers));
   }
 
   KringleFuture<PublishResult> publish(
@@ -202,11 +201,10 @@ record LiveTopics(
 
   @Override
   public KringleFuture<Optional<PublishResult>> republish(String topic, String group, long number) {
-    return calls.validating(
-        () -> {
-          GroupName name = new GroupName(Arguments.topic(topic), Objects.requireNonNull(group));
-          return manage(admin -> admin.republisher().republish(name, number));
-        });
+    return calls.validating(() -> {
+      GroupName name = new GroupName(Arguments.topic(topic), Objects.requireNonNull(group));
+      return manage(admin -> admin.republisher().republish(name, number));
+    });
   }
 
   @Override
@@ -289,11 +287,10 @@ record LiveTopics(
   private KringleFuture<Boolean> deleteConsumer(IndexMessage.Kind kind, String topic, String name) {
     Arguments.topic(topic);
     Objects.requireNonNull(name, "the name is null");
-    return calls.validating(
-        () -> {
-          IndexEntry entry = new IndexEntry(kind, topic, name);
-          return manage(admin -> admin.deleteConsumer(entry));
-        });
+    return calls.validating(() -> {
+      IndexEntry entry = new IndexEntry(kind, topic, name);
+      return manage(admin -> admin.deleteConsumer(entry));
+    });
   }
 
   @Override
@@ -305,33 +302,30 @@ record LiveTopics(
   public KringleFuture<TopicPage> list(String prefix, String after, Predicate<String> isVisible) {
     Objects.requireNonNull(prefix, "the prefix is null");
     Objects.requireNonNull(after, "after is null");
-    return calls.validating(
-        () -> {
-          Stream.of(prefix, after).filter(name -> !name.isEmpty()).forEach(Names::check);
-          if (!after.isEmpty() && !after.startsWith(prefix)) {
-            throw new IllegalArgumentException(
-                "the argument 'after' must be empty, or begin with the prefix");
-          }
-          return manage(admin -> admin.inspector().list(prefix, after, isVisible));
-        });
+    return calls.validating(() -> {
+      Stream.of(prefix, after).filter(name -> !name.isEmpty()).forEach(Names::check);
+      if (!after.isEmpty() && !after.startsWith(prefix)) {
+        throw new IllegalArgumentException(
+            "the argument 'after' must be empty, or begin with the prefix");
+      }
+      return manage(admin -> admin.inspector().list(prefix, after, isVisible));
+    });
   }
 
   @Override
   public KringleFuture<Optional<TopicStatus>> describe(String topic) {
-    return calls.validating(
-        () -> {
-          Names.check(Arguments.topic(topic));
-          return manage(admin -> admin.inspector().describe(topic));
-        });
+    return calls.validating(() -> {
+      Names.check(Arguments.topic(topic));
+      return manage(admin -> admin.inspector().describe(topic));
+    });
   }
 
   @Override
   public KringleFuture<Boolean> delete(String topic) {
-    return calls.validating(
-        () -> {
-          Names.check(Arguments.topic(topic));
-          return manage(admin -> admin.delete(topic));
-        });
+    return calls.validating(() -> {
+      Names.check(Arguments.topic(topic));
+      return manage(admin -> admin.delete(topic));
+    });
   }
 
   private <T> KringleFuture<T> manage(Function<TopicAdmin, Async<T>> operation) {

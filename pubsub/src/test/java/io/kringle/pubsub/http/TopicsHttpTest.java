@@ -364,12 +364,11 @@ final class TopicsHttpTest extends GatewayFixture {
     stream.body().close();
 
     Await.await()
-        .untilAsserted(
-            () ->
-                assertThat(
-                        send(at("/v1/topics/gone/anycast").POST(BodyPublishers.ofString("x")))
-                            .statusCode())
-                    .isEqualTo(404));
+        .untilAsserted(() ->
+            assertThat(
+                    send(at("/v1/topics/gone/anycast").POST(BodyPublishers.ofString("x")))
+                        .statusCode())
+                .isEqualTo(404));
   }
 
   @Test
@@ -378,10 +377,9 @@ final class TopicsHttpTest extends GatewayFixture {
     node.topics().publish("managed", "abc").await();
 
     Await.await()
-        .untilAsserted(
-            () ->
-                assertThat(json(get("/v1/topics?prefix=man")).at("/topics/0/name").asText())
-                    .isEqualTo("managed"));
+        .untilAsserted(() ->
+            assertThat(json(get("/v1/topics?prefix=man")).at("/topics/0/name").asText())
+                .isEqualTo("managed"));
     assertThat(get("/v1/topics/managed/status").body())
         .contains("\"firstSequence\":1,\"lastSequence\":1,\"bytes\":3");
     assertProblem(get("/v1/topics?prefix=man&after=other"), 400);

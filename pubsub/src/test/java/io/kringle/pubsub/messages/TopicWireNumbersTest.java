@@ -73,10 +73,9 @@ class TopicWireNumbersTest {
     expected.addAll(List.of(MessageId.class, NumberedMessage.class, TreeMessage.Branch.class));
     assertThat(new LinkedHashSet<Class<?>>(schema.types().values())).isEqualTo(expected);
     assertThat(schema.types().keySet())
-        .allMatch(
-            number ->
-                (number >= 200 && number <= 249)
-                    || List.of(453, 454, 464, 465, 466, 467, 468).contains(number));
+        .allMatch(number ->
+            (number >= 200 && number <= 249)
+                || List.of(453, 454, 464, 465, 466, 467, 468).contains(number));
   }
 
   @Test

@@ -35,13 +35,12 @@ class BroadcastTest {
   /** Counts how often a broadcast comes from one node to another. */
   private static AtomicInteger hops(Cluster cluster) {
     AtomicInteger count = new AtomicInteger();
-    cluster.simulation.watch(
-        (now, from, to, message) -> {
-          if (message instanceof RoutingMessage.Hop hop
-              && Arrays.equals(Arrays.copyOf(hop.body().array(), 2), SPREAD)) {
-            count.incrementAndGet();
-          }
-        });
+    cluster.simulation.watch((now, from, to, message) -> {
+      if (message instanceof RoutingMessage.Hop hop
+          && Arrays.equals(Arrays.copyOf(hop.body().array(), 2), SPREAD)) {
+        count.incrementAndGet();
+      }
+    });
     return count;
   }
 
@@ -129,13 +128,12 @@ class BroadcastTest {
     Cluster cluster = Cluster.real(3, 20);
     Node lost = cluster.nodes.get(5);
     cluster.simulation.network().lose(0);
-    cluster.nodes.forEach(
-        node -> {
-          if (node != lost) {
-            cluster.simulation.network().cut(lost.peer.id(), node.peer.id());
-            cluster.simulation.network().cut(node.peer.id(), lost.peer.id());
-          }
-        });
+    cluster.nodes.forEach(node -> {
+      if (node != lost) {
+        cluster.simulation.network().cut(lost.peer.id(), node.peer.id());
+        cluster.simulation.network().cut(node.peer.id(), lost.peer.id());
+      }
+    });
     Outcome<BroadcastReach> outcome = new Outcome<>();
     cluster.nodes.get(0).broadcasts.broadcast(Bytes.utf8("x"), Duration.ofSeconds(2), outcome);
     cluster.run(2);

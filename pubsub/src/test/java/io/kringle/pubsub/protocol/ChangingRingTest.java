@@ -28,11 +28,10 @@ class ChangingRingTest {
   private static void assertAllGot(Cluster cluster, List<Listener> listeners, List<String> texts) {
     assertThat(staying(listeners))
         .as(cluster.toString())
-        .allSatisfy(
-            listener -> {
-              assertThat(listener.texts).doesNotHaveDuplicates().containsAll(texts);
-              assertThat(listener.sequences).isSorted().doesNotHaveDuplicates();
-            });
+        .allSatisfy(listener -> {
+          assertThat(listener.texts).doesNotHaveDuplicates().containsAll(texts);
+          assertThat(listener.sequences).isSorted().doesNotHaveDuplicates();
+        });
   }
 
   /** Publishes for a while from nodes that stay; the texts that were acknowledged. */

@@ -114,9 +114,8 @@ public final class Cluster {
     for (int i = 0; i < size; i++) {
       peers.add(cluster.newPeer(i));
     }
-    peers.forEach(
-        peer ->
-            cluster.start(peer, world -> FixedRing.of(peer, peers, LEAVES, cluster.presumedDead)));
+    peers.forEach(peer ->
+        cluster.start(peer, world -> FixedRing.of(peer, peers, LEAVES, cluster.presumedDead)));
     return cluster;
   }
 

@@ -314,11 +314,9 @@ class GroupTest {
     for (long seed = 1; seed <= TestSize.of(4, 15); seed++) {
       Cluster cluster = Cluster.real(seed, 10);
       List<Worker> workers = join(cluster, others(cluster, 3));
-      workers.forEach(
-          worker ->
-              worker.work =
-                  handled ->
-                      cluster.simulation.at(Duration.ofSeconds(1), () -> handled.accept(true)));
+      workers.forEach(worker ->
+          worker.work =
+              handled -> cluster.simulation.at(Duration.ofSeconds(1), () -> handled.accept(true)));
       publish(cluster, 30);
       cluster.simulation.kill(dispatcher(cluster).peer.id());
       publish(cluster, 30);
@@ -355,11 +353,9 @@ class GroupTest {
     for (long seed = 1; seed <= TestSize.of(3, 10); seed++) {
       Cluster cluster = Cluster.real(seed, 4);
       List<Worker> workers = join(cluster, 0, 1, 2, 3);
-      workers.forEach(
-          worker ->
-              worker.work =
-                  handled ->
-                      cluster.simulation.at(Duration.ofSeconds(1), () -> handled.accept(true)));
+      workers.forEach(worker ->
+          worker.work =
+              handled -> cluster.simulation.at(Duration.ofSeconds(1), () -> handled.accept(true)));
       Peer first = dispatcher(cluster).peer;
       int count = 0;
       while (count < 200 && dispatcher(cluster).peer.equals(first)) {
@@ -405,13 +401,12 @@ class GroupTest {
     Node node = cluster.nodes.get(nodes[0]);
     List<Long> numbers = new ArrayList<>();
     KryoCodec codec = new KryoCodec(Cluster.schema());
-    cluster.simulation.watch(
-        (now, from, to, message) -> {
-          if (message instanceof RoutingMessage.Hop hop
-              && codec.decode(hop.body().array()) instanceof GroupMessage.Deliver deliver) {
-            numbers.add(deliver.member());
-          }
-        });
+    cluster.simulation.watch((now, from, to, message) -> {
+      if (message instanceof RoutingMessage.Hop hop
+          && codec.decode(hop.body().array()) instanceof GroupMessage.Deliver deliver) {
+        numbers.add(deliver.member());
+      }
+    });
     Worker worker = join(cluster, nodes).get(0);
     publish(cluster, 3);
     cluster.run(2);

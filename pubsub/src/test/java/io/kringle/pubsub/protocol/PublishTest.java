@@ -176,9 +176,8 @@ class PublishTest {
       cluster.run(5);
       assertThat(listeners)
           .as(cluster.toString())
-          .allSatisfy(
-              listener ->
-                  assertThat(listener.texts).contains("to " + listener.node.peer.id().brief()));
+          .allSatisfy(listener ->
+              assertThat(listener.texts).contains("to " + listener.node.peer.id().brief()));
     }
   }
 

@@ -149,11 +149,10 @@ class SlowSubscriberTest {
     acceptors.forEach(Taker::release);
     cluster.run(5);
     assertThat(acceptors)
-        .allSatisfy(
-            acceptor -> {
-              assertThat(acceptor.sequences).isEqualTo(numbers(1, MANY + 20));
-              assertThat(acceptor.ends).isEmpty();
-            });
+        .allSatisfy(acceptor -> {
+          assertThat(acceptor.sequences).isEqualTo(numbers(1, MANY + 20));
+          assertThat(acceptor.ends).isEmpty();
+        });
   }
 
   @Test

@@ -77,15 +77,14 @@ class TreeJoinRedirectTest {
     List<Id> children = tree.children(root);
     assertThat(children).hasSize(FAN_OUT);
     assertThat(tree.above).hasSize(NODES - 1);
-    tree.above.forEach(
-        (node, path) -> {
-          if (path.size() > 1) {
-            long taken = way(cluster, root, path.get(1), node);
-            assertThat(children)
-                .as("seed %d", seed)
-                .allMatch(child -> taken <= way(cluster, root, child, node) + JITTER);
-          }
-        });
+    tree.above.forEach((node, path) -> {
+      if (path.size() > 1) {
+        long taken = way(cluster, root, path.get(1), node);
+        assertThat(children)
+            .as("seed %d", seed)
+            .allMatch(child -> taken <= way(cluster, root, child, node) + JITTER);
+      }
+    });
   }
 
   @ParameterizedTest

@@ -56,14 +56,12 @@ final class ManyTopicsTest {
   void subscriptionBeyondTheLimitFailsAtOnceAndNamesIt() {
     Duration[] began = {Duration.ZERO};
 
-    assertThatThrownBy(
-            () ->
-                IntStream.rangeClosed(0, 3 * MAX_TOPICS)
-                    .forEach(
-                        room -> {
-                          began[0] = ring.now();
-                          subscribe(room);
-                        }))
+    assertThatThrownBy(() ->
+            IntStream.rangeClosed(0, 3 * MAX_TOPICS)
+                .forEach(room -> {
+                  began[0] = ring.now();
+                  subscribe(room);
+                }))
         .isInstanceOfSatisfying(
             KringleException.class,
             failure -> assertThat(failure.kind()).isEqualTo(KringleException.Kind.OVERLOADED))

@@ -81,11 +81,10 @@ final class SimulatedTopicsTest {
   private void publish(Kringle node, String text) {
     node.topics()
         .publish(TOPIC, text)
-        .thenAccept(
-            published ->
-                assertThat(acknowledged.put(published.sequence(), text))
-                    .as("number %s", published.sequence())
-                    .isNull());
+        .thenAccept(published ->
+            assertThat(acknowledged.put(published.sequence(), text))
+                .as("number %s", published.sequence())
+                .isNull());
   }
 
   private void check() {

@@ -136,11 +136,10 @@ final class ConfigurationLookup {
       ConfigurationReport.of(ok.value())
           .filter(each -> each.by().id().equals(target) || authorities.contains(target))
           .filter(checks::isAbout)
-          .ifPresent(
-              each -> {
-                reports.put(target, each);
-                each.members().forEach(member -> query(member.id()));
-              });
+          .ifPresent(each -> {
+            reports.put(target, each);
+            each.members().forEach(member -> query(member.id()));
+          });
     }
     conclude();
   }

@@ -39,9 +39,8 @@ final class HistoryCheck {
     if (!replica.divergesFrom(histories)) {
       isCovered |=
           histories.stream()
-              .anyMatch(
-                  each ->
-                      each.arc() == replica.arc && replica.isCoveredBy(each.last(), each.starts()));
+              .anyMatch(each ->
+                  each.arc() == replica.arc && replica.isCoveredBy(each.last(), each.starts()));
       if (isCovered || !replica.hasOwnRows()) {
         return true;
       }

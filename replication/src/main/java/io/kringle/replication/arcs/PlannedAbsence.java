@@ -133,10 +133,8 @@ public final class PlannedAbsence {
   /** Whether the leader can add a voter that stays, or remove a surplus one that does not. */
   private boolean canGainMajority(Configuration now) {
     return node.ring.leafSet().peers().stream()
-        .anyMatch(
-            leaf ->
-                node.stays(leaf)
-                    && (!now.votes(leaf) || now.voters().size() > node.config.replicas()));
+        .anyMatch(leaf ->
+            node.stays(leaf) && (!now.votes(leaf) || now.voters().size() > node.config.replicas()));
   }
 
   private long passed(long since) {

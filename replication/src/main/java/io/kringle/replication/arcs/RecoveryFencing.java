@@ -101,10 +101,9 @@ public final class RecoveryFencing {
   private void announce(RaftGroup group, Peer other) {
     Replica replica = group.replica;
     fence(group)
-        .map(
-            fence ->
-                new RecoveryMessage.Recovered(
-                    replica.arc, fence.generation(), replica.term(), fence, replica.splits.all()))
+        .map(fence ->
+            new RecoveryMessage.Recovered(
+                replica.arc, fence.generation(), replica.term(), fence, replica.splits.all()))
         .ifPresent(recovered -> node.send(other, recovered));
   }
 

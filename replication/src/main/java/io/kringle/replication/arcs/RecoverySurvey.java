@@ -185,13 +185,12 @@ public record RecoverySurvey(RaftGroup group, List<Response> answers) {
     return answer.replicas().stream()
         .filter(held -> isBetter(held, own) && !continues(held, own))
         .findFirst()
-        .map(
-            held ->
-                held.generation() > own.generation()
-                    ? "%s has a newer list of the members of arc %016x, and this replica may no longer be one of them"
-                        .formatted(answer.from(), held.arc())
-                    : "the replica of %s is more up to date; recover the arc on that node"
-                        .formatted(answer.from()));
+        .map(held ->
+            held.generation() > own.generation()
+                ? "%s has a newer list of the members of arc %016x, and this replica may no longer be one of them"
+                    .formatted(answer.from(), held.arc())
+                : "the replica of %s is more up to date; recover the arc on that node"
+                    .formatted(answer.from()));
   }
 
   /** No two replicas are better than each other, so that one of them can always be recovered. */

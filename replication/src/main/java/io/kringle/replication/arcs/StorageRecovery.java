@@ -47,14 +47,13 @@ public final class StorageRecovery {
   }
 
   private void probe() {
-    node.storage.probe(
-        isWritable -> {
-          if (isWritable) {
-            node.world.report(Event.of("storage-reopening"));
-            restart.run();
-          } else {
-            node.world.after(PROBE_INTERVAL, this::probe);
-          }
-        });
+    node.storage.probe(isWritable -> {
+      if (isWritable) {
+        node.world.report(Event.of("storage-reopening"));
+        restart.run();
+      } else {
+        node.world.after(PROBE_INTERVAL, this::probe);
+      }
+    });
   }
 }

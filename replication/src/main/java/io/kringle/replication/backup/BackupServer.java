@@ -57,9 +57,8 @@ public final class BackupServer {
     if (request.after().isEmpty()) {
       server
           .leading(request.at(), BackupLeader.class, reply)
-          .ifPresent(
-              here ->
-                  here.snapshot((replica, done) -> snapshots.start(replica, request, done), reply));
+          .ifPresent(here ->
+              here.snapshot((replica, done) -> snapshots.start(replica, request, done), reply));
     } else if (!snapshots.resume(request.backup(), request.after().get(), reply)) {
       reply.accept(
           server.leads(request.at()) ? new SnapshotLost() : server.elsewhere(request.at()));

@@ -165,9 +165,8 @@ public final class SetAsideReplicas {
   /** Describes each replica, by number. */
   public Map<Long, Backups.SetAside> list() {
     Map<Long, Backups.SetAside> all = new TreeMap<>();
-    byNumber.forEach(
-        (number, replica) ->
-            all.put(number, new Backups.SetAside(replica.range(), replica.hasGaps())));
+    byNumber.forEach((number, replica) ->
+        all.put(number, new Backups.SetAside(replica.range(), replica.hasGaps())));
     return all;
   }
 

@@ -86,11 +86,10 @@ public final class Absences {
 
   /** Makes the members that have left the leaf set overdue. */
   void endAll(LeafSet leaves, long now) {
-    notices.replaceAll(
-        (id, notice) ->
-            leaves.contains(id) || notice.returning()
-                ? notice
-                : new Notice(notice.incarnation(), notice.givenAt(), now, false));
+    notices.replaceAll((id, notice) ->
+        leaves.contains(id) || notice.returning()
+            ? notice
+            : new Notice(notice.incarnation(), notice.givenAt(), now, false));
   }
 
   /** Drops the notices from before {@code since} whose senders are still leaves. */

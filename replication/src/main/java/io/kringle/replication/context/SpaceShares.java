@@ -86,11 +86,10 @@ public final class SpaceShares {
 
   /** Returns a warning for the operator that names the token with the most slices. */
   public Optional<String> warning() {
-    return largest.map(
-        token ->
-            ("space is running out, and the token %s has taken the most, so its writes are"
-                    + " rejected first: delete data, or add space")
-                .formatted(token));
+    return largest.map(token ->
+        ("space is running out, and the token %s has taken the most, so its writes are"
+                + " rejected first: delete data, or add space")
+            .formatted(token));
   }
 
   /** Returns the filled slices, the earliest first; none if no token is charged for any. */

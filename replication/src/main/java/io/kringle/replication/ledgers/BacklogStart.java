@@ -24,16 +24,14 @@ record BacklogStart(String ledger, String holder, long sequence, long begin, lon
     Optional<LedgerItems> batch = reader.items(id, head, sequence);
     return holds
         .oldest()
-        .flatMap(
-            hold ->
-                batch.map(
-                    items ->
-                        new BacklogStart(
-                            holds.ledger(),
-                            hold.holder(),
-                            sequence,
-                            begin(items, sequence),
-                            items.time())));
+        .flatMap(hold ->
+            batch.map(items ->
+                new BacklogStart(
+                    holds.ledger(),
+                    hold.holder(),
+                    sequence,
+                    begin(items, sequence),
+                    items.time())));
   }
 
   private static long begin(LedgerItems items, long sequence) {

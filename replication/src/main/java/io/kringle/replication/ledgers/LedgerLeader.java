@@ -439,22 +439,21 @@ public final class LedgerLeader implements LeaderDuty {
       Append append = unannounced.removeFirst();
       byLedger.computeIfAbsent(append.ledger, none -> new ArrayList<>()).add(append);
     }
-    byLedger.forEach(
-        (ledger, all) -> {
-          List<Ledgers.Item> items = new ArrayList<>();
-          OpenLedger known = open.get(ledger);
-          for (Append append : all) {
-            if (known != null) {
-              known.remember(append.items);
-            }
-            long sequence = append.items.first();
-            for (Bytes payload : append.items.payloads()) {
-              items.add(new Ledgers.Item(sequence++, payload, append.items.wallTime()));
-            }
-          }
-          int audience = listeners.stream().mapToInt(each -> each.onAppended(ledger, items)).sum();
-          all.forEach(append -> append.audience = audience);
-        });
+    byLedger.forEach((ledger, all) -> {
+      List<Ledgers.Item> items = new ArrayList<>();
+      OpenLedger known = open.get(ledger);
+      for (Append append : all) {
+        if (known != null) {
+          known.remember(append.items);
+        }
+        long sequence = append.items.first();
+        for (Bytes payload : append.items.payloads()) {
+          items.add(new Ledgers.Item(sequence++, payload, append.items.wallTime()));
+        }
+      }
+      int audience = listeners.stream().mapToInt(each -> each.onAppended(ledger, items)).sum();
+      all.forEach(append -> append.audience = audience);
+    });
   }
 
   /** Trims the oldest items during a sweep, or goes on with a long trim. */
@@ -502,12 +501,11 @@ public final class LedgerLeader implements LeaderDuty {
       return Optional.of(known);
     }
     Optional<OpenLedger> read = OpenLedger.read(reader, id);
-    read.ifPresent(
-        ledger -> {
-          open.put(id, ledger);
-          evictDownTo(MAX_OPEN);
-          account.touch();
-        });
+    read.ifPresent(ledger -> {
+      open.put(id, ledger);
+      evictDownTo(MAX_OPEN);
+      account.touch();
+    });
     return read;
   }
 

@@ -150,9 +150,8 @@ public sealed interface LedgerMessage extends ClientMessage {
     public static AddAllReply of(Reply... replies) {
       return new AddAllReply(
           Stream.of(replies)
-              .map(
-                  one ->
-                      one instanceof WriteAllReply all ? all.each() : List.of((MutationReply) one))
+              .map(one ->
+                  one instanceof WriteAllReply all ? all.each() : List.of((MutationReply) one))
               .toList());
     }
 

@@ -255,10 +255,9 @@ public final class RingLedgers implements Ledgers {
     return server
         .groups
         .at(ledger)
-        .filter(
-            group ->
-                group.consistency.holds()
-                    || group.leadership().filter(Leadership::isSettled).isPresent())
+        .filter(group ->
+            group.consistency.holds()
+                || group.leadership().filter(Leadership::isSettled).isPresent())
         .map(group -> group.replica)
         .filter(here -> !here.marks().isClosed())
         .flatMap(here -> new LedgerReader(here).page(ledger, after));

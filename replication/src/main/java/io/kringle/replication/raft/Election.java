@@ -314,13 +314,12 @@ public final class Election {
     granted.clear();
     schedule(waitForVotes(isReleased));
     long standing = replica.term();
-    replica.whenSaved(
-        () -> {
-          if (stage == Stage.CANDIDATE && replica.term() == standing) {
-            grantedBy(node.self().id(), replica.integrity());
-            request(false, standing);
-          }
-        });
+    replica.whenSaved(() -> {
+      if (stage == Stage.CANDIDATE && replica.term() == standing) {
+        grantedBy(node.self().id(), replica.integrity());
+        request(false, standing);
+      }
+    });
   }
 
   private void onTimeoutNow(ElectionMessage.TimeoutNow now) {

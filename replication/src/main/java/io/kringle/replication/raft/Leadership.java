@@ -406,12 +406,11 @@ public final class Leadership {
   /** Catches up a member that is back from an absence, from the log if possible. */
   public void returned(Peer member) {
     progress(member)
-        .ifPresent(
-            progress -> {
-              progress.catchingUp = progress.match > 0;
-              replicator.probe(progress);
-              replica.touch();
-            });
+        .ifPresent(progress -> {
+          progress.catchingUp = progress.match > 0;
+          replicator.probe(progress);
+          replica.touch();
+        });
   }
 
   /** Returns the index after which members that are catching up need the log. */

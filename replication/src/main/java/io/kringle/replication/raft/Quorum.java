@@ -96,11 +96,10 @@ public final class Quorum {
     long count =
         replica.configuration().voters().stream()
             .map(this::progress)
-            .filter(
-                progress ->
-                    progress
-                        .map(each -> each.integrity == Integrity.INTACT && each.ackedRound >= round)
-                        .orElse(true))
+            .filter(progress ->
+                progress
+                    .map(each -> each.integrity == Integrity.INTACT && each.ackedRound >= round)
+                    .orElse(true))
             .count();
     return count >= replica.configuration().intactQuorum();
   }

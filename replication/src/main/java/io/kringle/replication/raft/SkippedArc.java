@@ -41,11 +41,10 @@ public record SkippedArc(long arc, ArcMeta meta) {
     return splits.stream()
         .filter(split -> split.index() > replica.applied())
         .filter(split -> isPart(replica.range(), split.half().arc()))
-        .map(
-            split ->
-                new SkippedArc(
-                    split.numberOfHalf(replica.arc),
-                    ArcMeta.awaitingSnapshot(split.half(), split.term())))
+        .map(split ->
+            new SkippedArc(
+                split.numberOfHalf(replica.arc),
+                ArcMeta.awaitingSnapshot(split.half(), split.term())))
         .toList();
   }
 

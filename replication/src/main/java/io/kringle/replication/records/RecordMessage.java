@@ -110,9 +110,8 @@ public sealed interface RecordMessage extends ClientMessage {
     public Optional<SlowLog.Subject> subject(Codec codec) {
       return keys.stream()
           .findFirst()
-          .map(
-              key ->
-                  new SlowLog.Subject("read", GatewayCallers.record(key)).andMore(keys.size() - 1));
+          .map(key ->
+              new SlowLog.Subject("read", GatewayCallers.record(key)).andMore(keys.size() - 1));
     }
   }
 

@@ -167,12 +167,8 @@ public final class RecordRows {
           String key = StorageKeys.ofValue(id, number);
           Optional<StoredRecord> next =
               find(following, id, key)
-                  .or(
-                      () ->
-                          find(
-                              source.scan(new Arc(id, id.next()), Optional.of(before), 1),
-                              id,
-                              key));
+                  .or(() ->
+                      find(source.scan(new Arc(id, id.next()), Optional.of(before), 1), id, key));
           return RowRead.of(codec, Stored.Value.class, next.map(StoredRecord::record));
         };
     Bytes sealed =

@@ -60,14 +60,13 @@ public final class RecordServer {
 
   /** Adds a listener for the intents that any local replica changes, with the arc's time. */
   public void onIntent(ObjLongConsumer<RowChange> listener) {
-    node.onRowsApplied(
-        (range, index, entry) -> {
-          for (int i = 0; i < entry.rows().size(); i++) {
-            if (entry.rows().get(i).has(RowChange.LOCKED | RowChange.UNLOCKED)) {
-              listener.accept(entry.rows().get(i), entry.time());
-            }
-          }
-        });
+    node.onRowsApplied((range, index, entry) -> {
+      for (int i = 0; i < entry.rows().size(); i++) {
+        if (entry.rows().get(i).has(RowChange.LOCKED | RowChange.UNLOCKED)) {
+          listener.accept(entry.rows().get(i), entry.time());
+        }
+      }
+    });
   }
 
   private void write(WriteRequest write, Consumer<Reply> reply) {

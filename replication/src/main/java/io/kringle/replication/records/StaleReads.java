@@ -74,15 +74,14 @@ final class StaleReads {
 
     void begin() {
       isLocal = true;
-      client.local.readReplica(
-          () -> {
-            if (server.isPresent()) {
-              server.get().readStale(request.key(), this::onLocal);
-            } else {
-              onLocal(Optional.empty());
-            }
-            limitWait();
-          });
+      client.local.readReplica(() -> {
+        if (server.isPresent()) {
+          server.get().readStale(request.key(), this::onLocal);
+        } else {
+          onLocal(Optional.empty());
+        }
+        limitWait();
+      });
     }
 
     private void limitWait() {

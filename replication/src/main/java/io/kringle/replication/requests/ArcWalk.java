@@ -102,17 +102,16 @@ public final class ArcWalk<T> {
   }
 
   private void submit(Arc range) {
-    visits.submit(
-        release -> {
-          Arc rest = knownArcs.apply(range.from()).map(arc -> cut(range, arc)).orElse(range);
-          visitor.visit(
-              rest,
-              result -> {
-                onVisited(rest, result);
-                release.run();
-                finishIfIdle();
-              });
-        });
+    visits.submit(release -> {
+      Arc rest = knownArcs.apply(range.from()).map(arc -> cut(range, arc)).orElse(range);
+      visitor.visit(
+          rest,
+          result -> {
+            onVisited(rest, result);
+            release.run();
+            finishIfIdle();
+          });
+    });
   }
 
   private void finishIfIdle() {

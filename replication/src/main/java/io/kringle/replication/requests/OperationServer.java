@@ -51,21 +51,20 @@ public final class OperationServer {
   public void listen() {
     handlers
         .keySet()
-        .forEach(
-            type ->
-                node.routing.onDeliver(
-                    type,
-                    (delivery, request, to) -> {
-                      if (node.callers.isUnknown(delivery)
-                          && !(request instanceof ClientMessage.Locate)) {
-                        to.reply(new ClientMessage.NotLeader(Optional.of(node.self()), List.of()));
-                      } else {
-                        serve(
-                            delivery.origin().id(),
-                            request,
-                            reply -> to.reply(visibleTo(delivery.origin(), reply)));
-                      }
-                    }));
+        .forEach(type ->
+            node.routing.onDeliver(
+                type,
+                (delivery, request, to) -> {
+                  if (node.callers.isUnknown(delivery)
+                      && !(request instanceof ClientMessage.Locate)) {
+                    to.reply(new ClientMessage.NotLeader(Optional.of(node.self()), List.of()));
+                  } else {
+                    serve(
+                        delivery.origin().id(),
+                        request,
+                        reply -> to.reply(visibleTo(delivery.origin(), reply)));
+                  }
+                }));
   }
 
   /** Serves a request of this node. */
@@ -190,16 +189,15 @@ public final class OperationServer {
     return Optional.ofNullable(groups.byArc().get(vouch.arc()))
         .filter(group -> group.replica.isAlive())
         .or(() -> groups.at(vouch.at()))
-        .<ClientMessage.Reply>map(
-            group ->
-                new ClientMessage.ConfigurationReply(
-                    node.self(),
-                    group.replica.arc,
-                    group.replica.term(),
-                    group.replica.configurations.applied(),
-                    group.replica.configurations.latest(),
-                    group.replica.splits.all(),
-                    group.replica.leader().isEmpty()))
+        .<ClientMessage.Reply>map(group ->
+            new ClientMessage.ConfigurationReply(
+                node.self(),
+                group.replica.arc,
+                group.replica.term(),
+                group.replica.configurations.applied(),
+                group.replica.configurations.latest(),
+                group.replica.splits.all(),
+                group.replica.leader().isEmpty()))
         .orElseGet(() -> elsewhere(vouch.at()));
   }
 

@@ -367,14 +367,13 @@ public final class CollectionView {
     }
     List<ItemCollections.Item> puts = new ArrayList<>();
     List<String> removed = new ArrayList<>();
-    batch.items.forEach(
-        (key, staged) -> {
-          if (staged.item().isPresent()) {
-            puts.add(new ItemCollections.Item(key, staged.value()));
-          } else {
-            removed.add(key);
-          }
-        });
+    batch.items.forEach((key, staged) -> {
+      if (staged.item().isPresent()) {
+        puts.add(new ItemCollections.Item(key, staged.value()));
+      } else {
+        removed.add(key);
+      }
+    });
     long change = changes + 1;
     Consumer<Boolean> done =
         isCommitted -> {

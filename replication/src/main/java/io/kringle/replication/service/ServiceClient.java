@@ -171,11 +171,10 @@ public final class ServiceClient {
     call.repeat(
         TIMEOUT,
         Rejections::mayPass,
-        call.releasing(
-            result -> {
-              ended.run();
-              caller.accept(result);
-            }));
+        call.releasing(result -> {
+          ended.run();
+          caller.accept(result);
+        }));
   }
 
   /**

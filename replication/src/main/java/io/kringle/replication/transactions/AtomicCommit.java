@@ -205,12 +205,11 @@ final class AtomicCommit {
 
   private List<Write> prepares() {
     return writes.stream()
-        .map(
-            write -> {
-              List<String> others = write.key().equals(primary()) ? others() : List.of();
-              Edit edit = new Edit.Prepare(id, primary(), others, write.is(Edit.KeepExpiry.class));
-              return write.with(write.condition(), Optional.of(edit));
-            })
+        .map(write -> {
+          List<String> others = write.key().equals(primary()) ? others() : List.of();
+          Edit edit = new Edit.Prepare(id, primary(), others, write.is(Edit.KeepExpiry.class));
+          return write.with(write.condition(), Optional.of(edit));
+        })
         .toList();
   }
 

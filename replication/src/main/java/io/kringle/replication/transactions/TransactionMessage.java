@@ -116,12 +116,11 @@ public sealed interface TransactionMessage extends ClientMessage {
       Set<String> keys = new HashSet<>();
       boolean prepares = first.write().is(Edit.Prepare.class);
       return writes().stream()
-          .allMatch(
-              write ->
-                  keys.add(write.key())
-                      && (prepares
-                          ? write.is(Edit.Prepare.class)
-                          : write.edit().isEmpty() || write.is(Edit.KeepExpiry.class)));
+          .allMatch(write ->
+              keys.add(write.key())
+                  && (prepares
+                      ? write.is(Edit.Prepare.class)
+                      : write.edit().isEmpty() || write.is(Edit.KeepExpiry.class)));
     }
 
     @Override

@@ -289,11 +289,10 @@ public final class HintTree {
     long askedAt = node.world.clock();
     return result ->
         done.accept(
-            result.then(
-                reply ->
-                    reply instanceof Report report
-                        ? Result.ok(new TimedReport(report, askedAt, node.world.clock()))
-                        : Result.failed(Failure.Kind.UNAVAILABLE, "the relay has no report")));
+            result.then(reply ->
+                reply instanceof Report report
+                    ? Result.ok(new TimedReport(report, askedAt, node.world.clock()))
+                    : Result.failed(Failure.Kind.UNAVAILABLE, "the relay has no report")));
   }
 
   /** Returns the largest cell around this node that has few nodes, judging by the leaves. */

@@ -197,14 +197,13 @@ final class RecordChanges {
   private Optional<WatchReply> keyChange(Arc arc, WatchRequest request) {
     long after = request.after();
     return RecordRows.read(replica, arc.from(), request.text())
-        .map(
-            state -> {
-              boolean mayBeGone = state.version() == 0 && after < replica.marks().purgedIndex();
-              boolean isNews = after == 0 || state.changed() > after || mayBeGone;
-              List<WatchMessage.Change> changes =
-                  isNews ? List.of(change(request.text(), state, request)) : List.of();
-              return reply(arc, replica.known(), true, false, changes);
-            });
+        .map(state -> {
+          boolean mayBeGone = state.version() == 0 && after < replica.marks().purgedIndex();
+          boolean isNews = after == 0 || state.changed() > after || mayBeGone;
+          List<WatchMessage.Change> changes =
+              isNews ? List.of(change(request.text(), state, request)) : List.of();
+          return reply(arc, replica.known(), true, false, changes);
+        });
   }
 
   /** A reply ends between two entries, because the watcher continues after an index. */

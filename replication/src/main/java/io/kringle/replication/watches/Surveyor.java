@@ -71,13 +71,12 @@ final class Surveyor {
   private void answer(Map<String, List<Consumer<ClientMessage.Reply>>> round, Report report) {
     Map<String, List<Hint>> found =
         report.hints().stream().collect(Collectors.groupingBy(Hint::text));
-    round.forEach(
-        (prefix, requests) -> {
-          Report own =
-              new Report(0, found.getOrDefault(prefix, List.of()), report.gaps(), report.silent());
-          count -= requests.size();
-          requests.forEach(done -> done.accept(own));
-        });
+    round.forEach((prefix, requests) -> {
+      Report own =
+          new Report(0, found.getOrDefault(prefix, List.of()), report.gaps(), report.silent());
+      count -= requests.size();
+      requests.forEach(done -> done.accept(own));
+    });
     node.world.after(PAUSE, this::nextRound);
   }
 }

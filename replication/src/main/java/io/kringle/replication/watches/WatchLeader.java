@@ -89,10 +89,9 @@ final class WatchLeader implements LeaderDuty {
     List<Hint> recent = history.report(arc, any -> true, ChangeHistory.MAX_HINTS).hints();
     List<Hint> found =
         request.prefixes().stream()
-            .filter(
-                prefix ->
-                    recent.stream().anyMatch(hint -> hint.mayBeginWith(prefix))
-                        || mayHaveRecords(reader, arc, prefix))
+            .filter(prefix ->
+                recent.stream().anyMatch(hint -> hint.mayBeginWith(prefix))
+                    || mayHaveRecords(reader, arc, prefix))
             .map(prefix -> new Hint(prefix, false, arc, 0, leader.replica.known()))
             .toList();
     return new ArcReport(arc, new Report(0, found, List.of(), List.of()));

@@ -47,11 +47,9 @@ final class WatchRanges {
   WatchRanges(WatchPosition position, Id end) {
     noIndex = WatchRequest.LOG_START;
     NavigableMap<Id, Long> indexes = position.indexes();
-    indexes.forEach(
-        (from, index) ->
-            track(
-                new WatchRange(
-                    from, Objects.requireNonNullElse(indexes.higherKey(from), end), index)));
+    indexes.forEach((from, index) ->
+        track(
+            new WatchRange(from, Objects.requireNonNullElse(indexes.higherKey(from), end), index)));
   }
 
   /** The first state has no deletions, so a watch cannot be resumed within it. */

@@ -244,11 +244,10 @@ final class BackupCutTest {
     startPrepared();
 
     List<Page> pages =
-        Operator.follow(
-            cursor -> {
-              ring.cluster().run(Duration.ofSeconds(cursor.isPresent() ? 45 : 0));
-              return ring.read(cursor);
-            });
+        Operator.follow(cursor -> {
+          ring.cluster().run(Duration.ofSeconds(cursor.isPresent() ? 45 : 0));
+          return ring.read(cursor);
+        });
 
     assertThat(pages).hasSameSizeAs(keys).map(Page::cut).containsOnly(pages.get(0).cut());
     assertThat(snapshots()).isEqualTo(keys.size());

@@ -65,9 +65,8 @@ final class LostRangeTest {
   }
 
   private Result<Integer> leave() {
-    return lost.call(
-        done ->
-            lost.replication.handover().leave(true, Duration.ofSeconds(20), Optional::empty, done));
+    return lost.call(done ->
+        lost.replication.handover().leave(true, Duration.ofSeconds(20), Optional::empty, done));
   }
 
   @Test

@@ -106,9 +106,8 @@ final class LedgerBatchTest {
   private Page read(Cluster.Node at, long after) {
     Page page =
         valueOf(
-            at.<Page>call(
-                answer ->
-                    at.replication.ledgers().read(LEDGER_NAME, after, Cluster.TIMEOUT, answer)));
+            at.<Page>call(answer ->
+                at.replication.ledgers().read(LEDGER_NAME, after, Cluster.TIMEOUT, answer)));
     assertThat(page.items()).allMatch(item -> item.time() > 0);
     return new Page(
         page.first(),
@@ -177,9 +176,8 @@ final class LedgerBatchTest {
   void retentionHidesExcessItemsAndDeletesWholeBatches() {
     Retention three = new Retention(3, 1_000, Duration.ofDays(1));
     leader()
-        .<Retention>call(
-            answer ->
-                leader().replication.ledgers().retain(LEDGER_NAME, three, Cluster.TIMEOUT, answer));
+        .<Retention>call(answer ->
+            leader().replication.ledgers().retain(LEDGER_NAME, three, Cluster.TIMEOUT, answer));
     numbers(begin(follower(), texts("a", 5)));
     assertThat(read(follower(), 0))
         .isEqualTo(
@@ -197,12 +195,8 @@ final class LedgerBatchTest {
   void singleItemsAreTrimmedInStepsAndTheExcessIsNotServed() {
     Retention eighty = new Retention(80, 1 << 20, Duration.ofDays(1));
     leader()
-        .<Retention>call(
-            answer ->
-                leader()
-                    .replication
-                    .ledgers()
-                    .retain(LEDGER_NAME, eighty, Cluster.TIMEOUT, answer));
+        .<Retention>call(answer ->
+            leader().replication.ledgers().retain(LEDGER_NAME, eighty, Cluster.TIMEOUT, answer));
     Set<Long> stored = new TreeSet<>();
     for (long last = 2; last <= 120; last++) {
       appendAll(follower(), "a" + last);

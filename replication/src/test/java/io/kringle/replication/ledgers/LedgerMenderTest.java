@@ -41,23 +41,20 @@ final class LedgerMenderTest {
     stored
         .chars()
         .map(digit -> digit - '0')
-        .forEach(
-            number -> {
-              LedgerItems items =
-                  new LedgerItems(
-                      1,
-                      number,
-                      List.of(new OpId(1, number)),
-                      0,
-                      0,
-                      number,
-                      List.of(Bytes.utf8("" + number)),
-                      Optional.empty());
-              rows.putRecord(
-                  LEDGER,
-                  StorageKeys.ofItem(LEDGER, number),
-                  RecordChecksum.close(here.codec, items));
-            });
+        .forEach(number -> {
+          LedgerItems items =
+              new LedgerItems(
+                  1,
+                  number,
+                  List.of(new OpId(1, number)),
+                  0,
+                  0,
+                  number,
+                  List.of(Bytes.utf8("" + number)),
+                  Optional.empty());
+          rows.putRecord(
+              LEDGER, StorageKeys.ofItem(LEDGER, number), RecordChecksum.close(here.codec, items));
+        });
     storage.commit(rows, result -> {});
 
     ArcStorage.Batch mended = storage.batch();

@@ -37,10 +37,9 @@ final class LedgerSummaryTest {
   private long appendOnce(String key) {
     Result<Ledgers.Appended> result =
         ring.node()
-            .call(
-                done ->
-                    ledgers.append(
-                        LEDGER, Ledgers.NewItem.of(ITEM, Optional.of(key)), Cluster.TIMEOUT, done));
+            .call(done ->
+                ledgers.append(
+                    LEDGER, Ledgers.NewItem.of(ITEM, Optional.of(key)), Cluster.TIMEOUT, done));
     return Outcomes.valueOf(result).sequence();
   }
 

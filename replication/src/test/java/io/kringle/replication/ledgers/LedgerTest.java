@@ -75,11 +75,10 @@ final class LedgerTest {
 
   private long append(Cluster.Node at, String payload) {
     return valueOf(
-            at.<Appended>call(
-                answer ->
-                    at.replication
-                        .ledgers()
-                        .append(LEDGER_NAME, Bytes.utf8(payload), Cluster.TIMEOUT, answer)))
+            at.<Appended>call(answer ->
+                at.replication
+                    .ledgers()
+                    .append(LEDGER_NAME, Bytes.utf8(payload), Cluster.TIMEOUT, answer)))
         .sequence();
   }
 
@@ -87,9 +86,8 @@ final class LedgerTest {
   private Page read(Cluster.Node at, long after) {
     Page page =
         valueOf(
-            at.<Page>call(
-                answer ->
-                    at.replication.ledgers().read(LEDGER_NAME, after, Cluster.TIMEOUT, answer)));
+            at.<Page>call(answer ->
+                at.replication.ledgers().read(LEDGER_NAME, after, Cluster.TIMEOUT, answer)));
     assertThat(page.items()).allMatch(item -> item.time() > 0);
     return new Page(
         page.first(),
@@ -101,11 +99,8 @@ final class LedgerTest {
   private void retain(Retention retention) {
     Cluster.Node at = anyNode();
     assertThat(
-            at.<Retention>call(
-                answer ->
-                    at.replication
-                        .ledgers()
-                        .retain(LEDGER_NAME, retention, Cluster.TIMEOUT, answer)))
+            at.<Retention>call(answer ->
+                at.replication.ledgers().retain(LEDGER_NAME, retention, Cluster.TIMEOUT, answer)))
         .isEqualTo(Result.ok(retention));
   }
 
@@ -155,15 +150,14 @@ final class LedgerTest {
 
   private long appendOnce(Cluster.Node at, LedgerName ledger, String key, String payload) {
     return valueOf(
-            at.<Appended>call(
-                answer ->
-                    at.replication
-                        .ledgers()
-                        .append(
-                            ledger,
-                            Ledgers.NewItem.of(Bytes.utf8(payload), Optional.of(key)),
-                            Cluster.TIMEOUT,
-                            answer)))
+            at.<Appended>call(answer ->
+                at.replication
+                    .ledgers()
+                    .append(
+                        ledger,
+                        Ledgers.NewItem.of(Bytes.utf8(payload), Optional.of(key)),
+                        Cluster.TIMEOUT,
+                        answer)))
         .sequence();
   }
 

@@ -65,10 +65,8 @@ final class AbsenceTest {
 
     assertThat(snapshots(cluster)).isEqualTo(before);
     assertThat(away.groups())
-        .allMatch(
-            group ->
-                group.replica.applied() == group.replica.log.last()
-                    && !group.replica.isInstalling());
+        .allMatch(group ->
+            group.replica.applied() == group.replica.log.last() && !group.replica.isInstalling());
     other.kill();
     cluster.run(SECOND);
     for (int i = 0; i < 20; i++) {

@@ -91,33 +91,30 @@ final class CacheMissTest {
     cold(() -> assertThat(ok(node.get("k1")).version()).isEqualTo(1));
     cold(() -> assertThat(ok(node.getStale("k1")).version()).isEqualTo(1));
     cold(() -> KEYS.forEach(key -> ok(node.put(key, "new"))));
-    cold(
-        () ->
-            assertThat(
-                    ok(
-                        node.<List<Result<Versioned>>>call(
-                            done -> node.replication.records().readAll(KEYS, LONG, done))))
-                .allMatch(each -> ok(each).version() == 2));
+    cold(() ->
+        assertThat(
+                ok(
+                    node.<List<Result<Versioned>>>call(
+                        done -> node.replication.records().readAll(KEYS, LONG, done))))
+            .allMatch(each -> ok(each).version() == 2));
     assertThat(cluster.replicasAgree()).isTrue();
   }
 
   @Test
   void scansWatchesAndBackupsDoNotBlock() {
     KeyScan scan = new KeyScan("k", "", 100, false);
-    cold(
-        () ->
-            assertThat(
-                    ok(node.<KeyScan.Page>call(
-                            done -> node.replication.records().scan(scan, LONG, done)))
-                        .records())
-                .hasSameSizeAs(KEYS));
+    cold(() ->
+        assertThat(
+                ok(node.<KeyScan.Page>call(
+                        done -> node.replication.records().scan(scan, LONG, done)))
+                    .records())
+            .hasSameSizeAs(KEYS));
     cold(() -> assertThat(Operator.keys(new Operator(cluster).backup())).containsAll(KEYS));
-    cold(
-        () -> {
-          WatchObserver watch = new WatchObserver(node, WatchTarget.prefix("k"));
-          assertThat(cluster.run(() -> watch.isCurrent, LONG)).isTrue();
-          assertThat(watch.last).containsOnlyKeys(KEYS);
-        });
+    cold(() -> {
+      WatchObserver watch = new WatchObserver(node, WatchTarget.prefix("k"));
+      assertThat(cluster.run(() -> watch.isCurrent, LONG)).isTrue();
+      assertThat(watch.last).containsOnlyKeys(KEYS);
+    });
   }
 
   @Test
@@ -131,12 +128,9 @@ final class CacheMissTest {
     IntStream.range(0, 5).forEach(i -> append.run());
     settle();
     cold(append);
-    cold(
-        () ->
-            assertThat(
-                    ok(node.<Ledgers.Page>call(done -> ledgers.read(LEDGER, 0, LONG, done)))
-                        .items())
-                .hasSize(6));
+    cold(() ->
+        assertThat(ok(node.<Ledgers.Page>call(done -> ledgers.read(LEDGER, 0, LONG, done))).items())
+            .hasSize(6));
   }
 
   @Test
@@ -144,12 +138,11 @@ final class CacheMissTest {
     IntStream.range(0, 20)
         .forEach(round -> KEYS.forEach(key -> node.write(write(key, "new"), LONG)));
     cluster.run(Duration.ofSeconds(5));
-    cold(
-        () -> {
-          node.kill();
-          node.restartWithEmptyDisk();
-          cluster.run(Duration.ofSeconds(30));
-        });
+    cold(() -> {
+      node.kill();
+      node.restartWithEmptyDisk();
+      cluster.run(Duration.ofSeconds(30));
+    });
     assertThat(cluster.all())
         .anyMatch(each -> each.groups().get(0).replica.node.counters.snapshots > 0);
     assertThat(cluster.replicasAgree()).isTrue();
@@ -157,11 +150,10 @@ final class CacheMissTest {
 
   @Test
   void replicasAreRemovedWithoutBlocking() {
-    cold(
-        () -> {
-          cluster.grow(6);
-          cluster.run(Duration.ofSeconds(30));
-        });
+    cold(() -> {
+      cluster.grow(6);
+      cluster.run(Duration.ofSeconds(30));
+    });
     assertThat(cluster.replicasAgree()).isTrue();
   }
 

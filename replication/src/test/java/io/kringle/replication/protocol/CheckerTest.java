@@ -144,15 +144,14 @@ final class CheckerTest {
       for (long request : List.copyOf(numbered.keySet())) {
         Cluster.Node node = cluster.live().get((int) (request % cluster.live().size()));
         Result<Message> again =
-            node.call(
-                done ->
-                    node.replication
-                        .collections()
-                        .request(
-                            COLLECTION,
-                            CountingHandler.request(request),
-                            RequestOptions.within(TIMEOUT),
-                            done));
+            node.call(done ->
+                node.replication
+                    .collections()
+                    .request(
+                        COLLECTION,
+                        CountingHandler.request(request),
+                        RequestOptions.within(TIMEOUT),
+                        done));
         assertThat(again.map(CountingHandler::answered))
             .isEqualTo(Result.ok(numbered.get(request)));
       }

@@ -97,11 +97,10 @@ public final class Cluster {
     this.random = new SplittableRandom(seed);
 
     this.simulation =
-        simulation.apply(
-            message -> {
-              tap.accept(message);
-              return codec.decode(codec.encode(message));
-            });
+        simulation.apply(message -> {
+          tap.accept(message);
+          return codec.decode(codec.encode(message));
+        });
   }
 
   public static KryoCodec codec() {

@@ -67,18 +67,16 @@ public record ClusterInspector(Cluster cluster) {
             && leader.replica.node.ring.leafSet().closest(at).equals(leader.replica.node.self());
     return placed
         && now.voters().stream()
-            .allMatch(
-                voter -> {
-                  Cluster.Node node = cluster.nodes.get(voter.id());
-                  return node.up
-                      && Configuration.same(node.peer, voter)
-                      && node.groups().stream()
-                          .anyMatch(
-                              group ->
-                                  group.replica.arc == leader.replica.arc
-                                      && !group.replica.isInstalling()
-                                      && group.replica.applied() == leader.replica.log.last());
-                });
+            .allMatch(voter -> {
+              Cluster.Node node = cluster.nodes.get(voter.id());
+              return node.up
+                  && Configuration.same(node.peer, voter)
+                  && node.groups().stream()
+                      .anyMatch(group ->
+                          group.replica.arc == leader.replica.arc
+                              && !group.replica.isInstalling()
+                              && group.replica.applied() == leader.replica.log.last());
+            });
   }
 
   private boolean noStrays() {
@@ -112,22 +110,16 @@ public record ClusterInspector(Cluster cluster) {
     Set<String> keys = new TreeSet<>();
     group.replica.node.storage.keys("", "", keys::add);
     return records.stream()
-        .allMatch(
-            each ->
-                RecordChecksum.open(group.replica.node.codec, each.record())
-                    .map(
-                        stored ->
-                            keys.contains(each.key())
-                                == LargeRecord.stateOf(stored)
-                                    .filter(
-                                        state ->
-                                            state.value().isPresent()
-                                                || state
-                                                    .attachment()
-                                                    .flatMap(Attachment::alarm)
-                                                    .isPresent())
-                                    .isPresent())
-                    .orElse(true));
+        .allMatch(each ->
+            RecordChecksum.open(group.replica.node.codec, each.record())
+                .map(stored ->
+                    keys.contains(each.key())
+                        == LargeRecord.stateOf(stored)
+                            .filter(state ->
+                                state.value().isPresent()
+                                    || state.attachment().flatMap(Attachment::alarm).isPresent())
+                            .isPresent())
+                .orElse(true));
   }
 
   private static List<ArcStorage.StoredRecord> records(RaftGroup group, Arc arc) {

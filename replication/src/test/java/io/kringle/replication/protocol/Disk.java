@@ -118,10 +118,8 @@ public final class Disk {
   void evictAll() {
     Tables tables = opened.orElseThrow();
     cache.evict(tables.records.keySet());
-    tables.logs.forEach(
-        (arc, log) ->
-            cache.evict(
-                log.keySet().stream().map(index -> new DiskCache.LogRow(arc, index)).toList()));
+    tables.logs.forEach((arc, log) ->
+        cache.evict(log.keySet().stream().map(index -> new DiskCache.LogRow(arc, index)).toList()));
   }
 
   /** One bit of a record is not what it was. */
@@ -248,13 +246,12 @@ public final class Disk {
 
     @Override
     public void removeLog(long arc, long first, long last) {
-      changes.add(
-          tables ->
-              tables
-                  .logs
-                  .computeIfAbsent(arc, key -> new TreeMap<>())
-                  .subMap(first, true, last, true)
-                  .clear());
+      changes.add(tables ->
+          tables
+              .logs
+              .computeIfAbsent(arc, key -> new TreeMap<>())
+              .subMap(first, true, last, true)
+              .clear());
     }
 
     @Override
@@ -274,20 +271,18 @@ public final class Disk {
 
     @Override
     public void putKey(String key, long expires) {
-      changes.add(
-          tables -> {
-            tables.keys.put(key, expires);
-            tables.keyWrites++;
-          });
+      changes.add(tables -> {
+        tables.keys.put(key, expires);
+        tables.keyWrites++;
+      });
     }
 
     @Override
     public void removeKey(String key) {
-      changes.add(
-          tables -> {
-            tables.keys.remove(key);
-            tables.keyWrites++;
-          });
+      changes.add(tables -> {
+        tables.keys.remove(key);
+        tables.keyWrites++;
+      });
     }
   }
 

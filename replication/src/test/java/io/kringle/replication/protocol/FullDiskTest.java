@@ -158,10 +158,8 @@ final class FullDiskTest {
 
   private static boolean isOfUnknownProgress(Cluster among, Cluster.Node follower) {
     return among.leaders().stream()
-        .filter(
-            group ->
-                group.replica.node.self().equals(among.node(1).peer)
-                    && group.replica.log.base() > 0)
+        .filter(group ->
+            group.replica.node.self().equals(among.node(1).peer) && group.replica.log.base() > 0)
         .flatMap(group -> group.leadership().orElseThrow().progress(follower.peer).stream())
         .anyMatch(progress -> !progress.hasSpace() && progress.match() == 0);
   }

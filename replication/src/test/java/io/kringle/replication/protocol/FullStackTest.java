@@ -242,12 +242,10 @@ final class FullStackTest {
   private boolean isWhole() {
     List<Peer> all = nodes.stream().map(node -> node.peer).toList();
     return nodes.stream()
-        .allMatch(
-            node ->
-                node.replication.hasReplicas()
-                    && node.replication.records().arcs().stream()
-                        .allMatch(
-                            arc -> arc.members().size() == 3 && arc.members().containsAll(all)));
+        .allMatch(node ->
+            node.replication.hasReplicas()
+                && node.replication.records().arcs().stream()
+                    .allMatch(arc -> arc.members().size() == 3 && arc.members().containsAll(all)));
   }
 
   private String state() {

@@ -18,19 +18,17 @@ class InvalidResponseTest {
     cluster.simulation.onContained(contained::add);
     cluster.grow(1);
     Cluster.Node node = cluster.node(0);
-    return node.call(
-        done ->
-            node.replication
-                .records()
-                .read(
-                    "key",
-                    Cluster.TIMEOUT,
-                    result ->
-                        done.accept(
-                            result.map(
-                                found -> {
-                                  throw fault;
-                                }))));
+    return node.call(done ->
+        node.replication
+            .records()
+            .read(
+                "key",
+                Cluster.TIMEOUT,
+                result ->
+                    done.accept(
+                        result.map(found -> {
+                          throw fault;
+                        }))));
   }
 
   @Test

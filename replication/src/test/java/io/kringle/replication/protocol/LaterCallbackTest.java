@@ -74,21 +74,19 @@ class LaterCallbackTest {
     node.put("a", "one");
     List<String> tooEarly = new ArrayList<>();
     calls(node.replication.records(), node.replication.ledgers())
-        .forEach(
-            (name, call) -> {
-              // Its answer leaves a lease, with which the next one needs no other member.
-              assertThat(node.get("a").isOk()).isTrue();
-              AtomicBoolean hasReturned = new AtomicBoolean();
-              Result<Boolean> cameLater =
-                  node.call(
-                      done -> {
-                        call.make(result -> done.accept(Result.ok(hasReturned.get())));
-                        hasReturned.set(true);
-                      });
-              if (!cameLater.equals(Result.ok(true))) {
-                tooEarly.add(name);
-              }
-            });
+        .forEach((name, call) -> {
+          // Its answer leaves a lease, with which the next one needs no other member.
+          assertThat(node.get("a").isOk()).isTrue();
+          AtomicBoolean hasReturned = new AtomicBoolean();
+          Result<Boolean> cameLater =
+              node.call(done -> {
+                call.make(result -> done.accept(Result.ok(hasReturned.get())));
+                hasReturned.set(true);
+              });
+          if (!cameLater.equals(Result.ok(true))) {
+            tooEarly.add(name);
+          }
+        });
     assertThat(tooEarly).isEmpty();
   }
 
@@ -108,19 +106,17 @@ class LaterCallbackTest {
     List<Boolean> successes = new ArrayList<>();
 
     Result<Long> allocated =
-        node.call(
-            done -> {
-              long before = threads.getCurrentThreadAllocatedBytes();
-              for (int i = 0; i < 200; i++) {
-                call.make(
-                    result -> {
-                      if (successes.isEmpty()) {
-                        done.accept(Result.ok(threads.getCurrentThreadAllocatedBytes() - before));
-                      }
-                      successes.add(result.isOk());
-                    });
+        node.call(done -> {
+          long before = threads.getCurrentThreadAllocatedBytes();
+          for (int i = 0; i < 200; i++) {
+            call.make(result -> {
+              if (successes.isEmpty()) {
+                done.accept(Result.ok(threads.getCurrentThreadAllocatedBytes() - before));
               }
+              successes.add(result.isOk());
             });
+          }
+        });
     cluster.run(Duration.ofMillis(1));
 
     assertThat(allocated.<Long>fold(bytes -> bytes, failure -> Long.MAX_VALUE))

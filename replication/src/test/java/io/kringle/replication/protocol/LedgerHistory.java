@@ -22,11 +22,10 @@ final class LedgerHistory {
   Ledgers.Page is(Ledgers.Page page) {
     assertThat(page.items()).hasSize((int) page.last());
     assertThat(page.items()).extracting(Ledgers.Item::payload).doesNotHaveDuplicates();
-    reply.forEach(
-        (sequence, payload) ->
-            assertThat(page.items())
-                .extracting(Ledgers.Item::sequence, Ledgers.Item::payload)
-                .contains(tuple(sequence, payload)));
+    reply.forEach((sequence, payload) ->
+        assertThat(page.items())
+            .extracting(Ledgers.Item::sequence, Ledgers.Item::payload)
+            .contains(tuple(sequence, payload)));
     return page;
   }
 }

@@ -264,12 +264,11 @@ final class MergeTest {
     assertThat(right.replica.log.entry(prepared + 1)).isInstanceOf(Entry.RollbackMerge.class);
 
     cluster.lost =
-        cluster.lost.or(
-            message ->
-                message instanceof ElectionMessage.RequestVote vote
-                    && vote.arc() == arc
-                    && vote.lastTerm() == term
-                    && vote.lastIndex() > prepared);
+        cluster.lost.or(message ->
+            message instanceof ElectionMessage.RequestVote vote
+                && vote.arc() == arc
+                && vote.lastTerm() == term
+                && vote.lastIndex() > prepared);
     for (Cluster.Node node : cluster.live()) {
       node.groups().stream()
           .filter(group -> group.replica.arc == arc && group != right)
@@ -294,10 +293,9 @@ final class MergeTest {
     List<String> keys =
         IntStream.range(0, 40)
             .mapToObj(i -> "key " + i)
-            .filter(
-                key ->
-                    left.replica.range().contains(Id.ofKey(key))
-                        || right.replica.range().contains(Id.ofKey(key)))
+            .filter(key ->
+                left.replica.range().contains(Id.ofKey(key))
+                    || right.replica.range().contains(Id.ofKey(key)))
             .toList();
     cluster.lost = LogMessage.AppendReply.class::isInstance;
     cluster.run(Duration.ofMillis(100));
@@ -327,11 +325,10 @@ final class MergeTest {
 
     assertThat(cluster.settles(SETTLING)).as(cluster::describe).isTrue();
     assertThat(keys)
-        .allMatch(
-            key ->
-                Outcomes.valueOf(others.get(0).get(key))
-                    .value()
-                    .equals(Optional.of(Bytes.utf8("later"))));
+        .allMatch(key ->
+            Outcomes.valueOf(others.get(0).get(key))
+                .value()
+                .equals(Optional.of(Bytes.utf8("later"))));
   }
 
   @Test
@@ -479,14 +476,13 @@ final class MergeTest {
 
     void check(String when) {
       assertThat(written).hasSize(KEYS);
-      written.forEach(
-          (key, version) -> {
-            Result<Versioned> found = cluster.live().get(0).get(key);
-            assertThat(found).as(when + " " + cluster.describe()).isInstanceOf(Result.Ok.class);
-            assertThat(found.fold(Versioned::version, failure -> -1L))
-                .as(when + ": " + key)
-                .isGreaterThanOrEqualTo(version);
-          });
+      written.forEach((key, version) -> {
+        Result<Versioned> found = cluster.live().get(0).get(key);
+        assertThat(found).as(when + " " + cluster.describe()).isInstanceOf(Result.Ok.class);
+        assertThat(found.fold(Versioned::version, failure -> -1L))
+            .as(when + ": " + key)
+            .isGreaterThanOrEqualTo(version);
+      });
     }
   }
 }

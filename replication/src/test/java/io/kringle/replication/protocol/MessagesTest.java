@@ -117,13 +117,12 @@ final class MessagesTest {
         .forEach(
             type -> assertThat(schema.types().values()).contains(type.asSubclass(Record.class)));
     assertThat(schema.types().keySet())
-        .allMatch(
-            n ->
-                n >= 100 && n < 200
-                    || n >= 300 && n < 350
-                    || n >= 459 && n <= 463
-                    || n >= 500 && n < 570
-                    || n >= 921 && n <= 923);
+        .allMatch(n ->
+            n >= 100 && n < 200
+                || n >= 300 && n < 350
+                || n >= 459 && n <= 463
+                || n >= 500 && n < 570
+                || n >= 921 && n <= 923);
   }
 
   @Test

@@ -87,11 +87,8 @@ public record Operator(Cluster cluster) {
     Codec codec = Cluster.codec();
     return pages.stream()
         .filter(page -> !page.missing())
-        .flatMap(
-            page ->
-                Outcomes.valueOf(BackupRows.decode(codec, Bytes.of(page.content())))
-                    .rows()
-                    .stream())
+        .flatMap(page ->
+            Outcomes.valueOf(BackupRows.decode(codec, Bytes.of(page.content()))).rows().stream())
         .toList();
   }
 

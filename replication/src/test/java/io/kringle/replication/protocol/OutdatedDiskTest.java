@@ -177,12 +177,11 @@ class OutdatedDiskTest {
     Cluster.Node survivor = cluster.node(at);
     assertThat(survivor.replication.records().arcs())
         .isNotEmpty()
-        .allSatisfy(
-            arc ->
-                assertThat(arc.health().problems())
-                    .contains(
-                        cluster.node(1).peer.id().brief() + " " + UnavailableArc.BARRED,
-                        UnavailableArc.remedy()));
+        .allSatisfy(arc ->
+            assertThat(arc.health().problems())
+                .contains(
+                    cluster.node(1).peer.id().brief() + " " + UnavailableArc.BARRED,
+                    UnavailableArc.remedy()));
     if (at == 1) {
       // The better replica would make the old copy refuse.
       cluster.node(0).kill();
@@ -447,10 +446,8 @@ class OutdatedDiskTest {
   private boolean isRemovedFromAll(Cluster.Node node, List<Long> arcs) {
     return cluster.leaders().stream()
             .map(group -> group.replica)
-            .filter(
-                replica ->
-                    arcs.contains(replica.arc)
-                        && !replica.configurations.applied().includes(node.peer))
+            .filter(replica ->
+                arcs.contains(replica.arc) && !replica.configurations.applied().includes(node.peer))
             .count()
         == arcs.size();
   }

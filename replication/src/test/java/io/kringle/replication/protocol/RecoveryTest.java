@@ -239,9 +239,8 @@ class RecoveryTest {
 
     assertThat(refused.recovered()).isFalse();
     assertThat(refused.obstacles())
-        .anyMatch(
-            each ->
-                each.contains(five.node(0).peer.toString()) && each.contains("more up to date"));
+        .anyMatch(each ->
+            each.contains(five.node(0).peer.toString()) && each.contains("more up to date"));
     assertThat(found(five.node(0).recover(arc, RecoveryConsent.LOSE_WRITES)).recovered()).isTrue();
     assertThat(five.node(0).get("key"))
         .isEqualTo(Result.ok(new Versioned(1, Optional.of(Bytes.utf8("late")))));
@@ -520,10 +519,9 @@ class RecoveryTest {
     settle();
     assertThat(cluster.leaders())
         .as("arcs with a split of their own lineage")
-        .anyMatch(
-            leader ->
-                leader.replica.splits.all().stream()
-                    .anyMatch(split -> RecoveryFence.lineage(split.half().generation()) > 0));
+        .anyMatch(leader ->
+            leader.replica.splits.all().stream()
+                .anyMatch(split -> RecoveryFence.lineage(split.half().generation()) > 0));
 
     cluster.node(1).restart();
     cluster.node(2).restart();

@@ -153,11 +153,10 @@ class RemovedReplicasTest {
     released.later(Duration.ZERO, () -> released.replication.received(formerLeader(), append));
     cluster.run(Duration.ofMillis(20));
     assertThat(replies)
-        .anySatisfy(
-            reply -> {
-              assertThat(reply.accepted()).isFalse();
-              assertThat(reply.term()).isGreaterThanOrEqualTo(then.term());
-            });
+        .anySatisfy(reply -> {
+          assertThat(reply.accepted()).isFalse();
+          assertThat(reply.term()).isGreaterThanOrEqualTo(then.term());
+        });
   }
 
   @Test

@@ -108,10 +108,9 @@ class ReplacementTest {
       cluster.run(Duration.ofMillis(1));
       assertThat(cluster.leaders())
           .as(cluster::describe)
-          .noneMatch(
-              leader ->
-                  leader.replica.configuration().votes(lost)
-                      && leader.replica.configuration().voters().size() > 3);
+          .noneMatch(leader ->
+              leader.replica.configuration().votes(lost)
+                  && leader.replica.configuration().voters().size() > 3);
     } while (!cluster.isSettled() && cluster.simulation.now() < end);
     assertThat(cluster.isSettled()).as(cluster::describe).isTrue();
     assertThat(cluster.leaders()).noneMatch(leader -> leader.replica.configuration().votes(lost));
@@ -145,18 +144,16 @@ class ReplacementTest {
     cluster.run(Duration.ofSeconds(2));
     assertThat(cluster.leaders())
         .isNotEmpty()
-        .allSatisfy(
-            leader -> {
-              ArcHealth health = ArcHealthCheck.status(leader).health();
-              assertThat(health.state()).isEqualTo(ArcHealth.State.DEGRADED);
-              assertThat(health.problems()).contains(dead.id().brief() + " is dead");
-            });
+        .allSatisfy(leader -> {
+          ArcHealth health = ArcHealthCheck.status(leader).health();
+          assertThat(health.state()).isEqualTo(ArcHealth.State.DEGRADED);
+          assertThat(health.problems()).contains(dead.id().brief() + " is dead");
+        });
     assertThat(cluster.node(0).put("key 1", "more").isOk()).isTrue();
     assertThat(cluster.leaders())
-        .anyMatch(
-            leader ->
-                ArcHealthCheck.status(leader).lags().stream()
-                    .anyMatch(lag -> lag.member().equals(dead.id()) && lag.entries() > 0));
+        .anyMatch(leader ->
+            ArcHealthCheck.status(leader).lags().stream()
+                .anyMatch(lag -> lag.member().equals(dead.id()) && lag.entries() > 0));
     cluster.node(1).kill();
     cluster.run(Duration.ofSeconds(2));
     for (RaftGroup group : cluster.node(0).groups()) {

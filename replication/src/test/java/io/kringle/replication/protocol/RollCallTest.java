@@ -53,10 +53,9 @@ class RollCallTest {
     Cluster.Node gone = cluster.node(1);
     RaftGroup leader =
         cluster.leaders().stream()
-            .filter(
-                each ->
-                    !each.replica.node.isSelf(gone.peer)
-                        && each.replica.configuration().votes(gone.peer))
+            .filter(each ->
+                !each.replica.node.isSelf(gone.peer)
+                    && each.replica.configuration().votes(gone.peer))
             .findFirst()
             .orElseThrow();
     Cluster.Node third = cluster.node(third(leader, gone.peer));

@@ -181,10 +181,9 @@ final class SenderVerificationTest {
     assertThatThrownBy(() -> new PastSplit(-1, 1, half))
         .isInstanceOf(IllegalArgumentException.class);
     PastSplit split = new PastSplit(1, 8, half);
-    assertThatThrownBy(
-            () ->
-                new MemberMessage.Removed(
-                    1, half.generation(), 7, List.of(split), Optional.empty(), List.of()))
+    assertThatThrownBy(() ->
+            new MemberMessage.Removed(
+                1, half.generation(), 7, List.of(split), Optional.empty(), List.of()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("term in which a key range was split");
   }

@@ -89,9 +89,8 @@ final class SpaceRecoveryTest {
     delete(count);
     assertRecovers();
     assertThat(cluster.leaders())
-        .flatMap(
-            group ->
-                group.replica.node.storage.scan(group.replica.range(), Optional.empty(), LIMIT))
+        .flatMap(group ->
+            group.replica.node.storage.scan(group.replica.range(), Optional.empty(), LIMIT))
         .extracting(ArcStorage.StoredRecord::key)
         .containsExactly("after");
   }

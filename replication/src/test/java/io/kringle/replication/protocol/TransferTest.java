@@ -208,12 +208,11 @@ final class TransferTest {
     RaftGroup led = leader.replication.groups.byArc().get(arc);
     long split = led.replica.log.last() + 1;
     cluster.lost =
-        cluster.lost.or(
-            message ->
-                message instanceof LogMessage.Append append
-                    && append.arc() == arc
-                    && append.commit() >= split
-                    && append.previous() >= split);
+        cluster.lost.or(message ->
+            message instanceof LogMessage.Append append
+                && append.arc() == arc
+                && append.commit() >= split
+                && append.previous() >= split);
     Entry entry = new Entry.Split(led.replica.term(), led.replica.range().from().next());
     leader.later(Duration.ZERO, () -> led.leadership().orElseThrow().change(entry));
     assertThat(cluster.run(() -> filling.replica.applied() >= split, Duration.ofMinutes(1)))
@@ -433,20 +432,19 @@ final class TransferTest {
     AtomicBoolean hasAsked = new AtomicBoolean();
     AtomicLong offeredArc = new AtomicLong();
     AtomicLong laterOffers = new AtomicLong();
-    returnAfterSplit(
-        message -> {
-          if (message instanceof SnapshotMessage.InstallSnapshot offer) {
-            offeredArc.set(offer.arc());
-            laterOffers.addAndGet(hasAsked.get() ? 1 : 0);
-          }
-          boolean isRequest =
-              message instanceof LogMessage.AppendReply reply
-                  && reply.arc() == offeredArc.get()
-                  && !reply.accepted()
-                  && reply.index() != LogMessage.AppendReply.NOTHING;
-          hasAsked.compareAndSet(false, isRequest);
-          return isRequest && laterOffers.get() < 2;
-        });
+    returnAfterSplit(message -> {
+      if (message instanceof SnapshotMessage.InstallSnapshot offer) {
+        offeredArc.set(offer.arc());
+        laterOffers.addAndGet(hasAsked.get() ? 1 : 0);
+      }
+      boolean isRequest =
+          message instanceof LogMessage.AppendReply reply
+              && reply.arc() == offeredArc.get()
+              && !reply.accepted()
+              && reply.index() != LogMessage.AppendReply.NOTHING;
+      hasAsked.compareAndSet(false, isRequest);
+      return isRequest && laterOffers.get() < 2;
+    });
 
     assertThat(laterOffers).hasValueGreaterThanOrEqualTo(2);
     assertThat(sent()).isZero();
@@ -548,10 +546,8 @@ final class TransferTest {
             cluster.live().stream()
                 .flatMap(node -> node.replication.arcHealth().stream())
                 .flatMap(health -> health.problems().stream())
-                .anyMatch(
-                    text ->
-                        text.matches(
-                            ".* is catching up \\([3-7]\\d % copied, about [1-4] s left\\)"));
+                .anyMatch(text ->
+                    text.matches(".* is catching up \\([3-7]\\d % copied, about [1-4] s left\\)"));
 
     assertThat(cluster.run(isShown, Duration.ofSeconds(30))).isTrue();
   }

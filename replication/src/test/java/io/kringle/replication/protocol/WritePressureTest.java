@@ -41,10 +41,9 @@ final class WritePressureTest {
 
   private boolean leadsKey(Cluster.Node node) {
     return cluster.leaders().stream()
-        .anyMatch(
-            group ->
-                group.replica.range().contains(Id.ofKey("k"))
-                    && group.replica.node.self().equals(node.peer));
+        .anyMatch(group ->
+            group.replica.range().contains(Id.ofKey("k"))
+                && group.replica.node.self().equals(node.peer));
   }
 
   private void press(WritePressure level, List<Cluster.Node> nodes) {

@@ -378,11 +378,10 @@ final class LeadershipTest {
     here.world.run(Duration.ofMillis(1));
     assertThat(here.world.take(LogMessage.Append.class, B))
         .singleElement()
-        .satisfies(
-            append -> {
-              assertThat(append.entries()).hasSize(2);
-              assertThat(append.commit()).isEqualTo(5);
-            });
+        .satisfies(append -> {
+          assertThat(append.entries()).hasSize(2);
+          assertThat(append.commit()).isEqualTo(5);
+        });
   }
 
   @Test

@@ -139,12 +139,11 @@ final class ReplicatorTest {
     replicator.sendEntries(member);
     assertThat(sent())
         .singleElement()
-        .satisfies(
-            append -> {
-              assertThat(append.previous()).isEqualTo(3);
-              assertThat(append.previousTerm()).isEqualTo(1);
-              assertThat(append.entries()).hasSize(3);
-            });
+        .satisfies(append -> {
+          assertThat(append.previous()).isEqualTo(3);
+          assertThat(append.previousTerm()).isEqualTo(1);
+          assertThat(append.entries()).hasSize(3);
+        });
     answer(true, 6);
     assertThat(member.match()).isEqualTo(6);
   }

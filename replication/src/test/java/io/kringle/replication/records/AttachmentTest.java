@@ -36,12 +36,11 @@ final class AttachmentTest {
         replication ->
             replication
                 .records()
-                .onAlarm(
-                    (key, done) -> {
-                      alarms.putIfAbsent(key, cluster.simulation.now());
-                      Write clear = attach(key, Bytes.EMPTY, Optional.empty());
-                      replication.records().write(clear, Cluster.TIMEOUT, outcome -> done.run());
-                    });
+                .onAlarm((key, done) -> {
+                  alarms.putIfAbsent(key, cluster.simulation.now());
+                  Write clear = attach(key, Bytes.EMPTY, Optional.empty());
+                  replication.records().write(clear, Cluster.TIMEOUT, outcome -> done.run());
+                });
     cluster.grow(nodes);
     assertThat(cluster.settles(LIMIT)).isTrue();
   }
@@ -76,9 +75,8 @@ final class AttachmentTest {
         Outcomes.valueOf(
             cluster
                 .node(0)
-                .<Records.Attached>call(
-                    done ->
-                        records().readAttached("k", Records.Parts.VALUE, Cluster.TIMEOUT, done)));
+                .<Records.Attached>call(done ->
+                    records().readAttached("k", Records.Parts.VALUE, Cluster.TIMEOUT, done)));
     assertThat(stored.record().value().map(Bytes::toUtf8)).isEqualTo(value);
     assertThat(stored.data()).isEqualTo(data);
   }

@@ -103,9 +103,8 @@ final class BatchTest {
     return cluster.leaders().stream()
         .filter(
             group -> keys.stream().anyMatch(key -> group.replica.range().contains(Id.ofKey(key))))
-        .filter(
-            group ->
-                isHere == node.groups().stream().anyMatch(g -> g.replica.arc == group.replica.arc))
+        .filter(group ->
+            isHere == node.groups().stream().anyMatch(g -> g.replica.arc == group.replica.arc))
         .toList();
   }
 
@@ -237,10 +236,9 @@ final class BatchTest {
     assertThat(value(writeAll(cluster.node(0), writes))).allMatch(Result::isOk);
     List<String> keys = writes.stream().map(Write::key).toList();
     assertThat(value(readAll(cluster.node(0), keys)))
-        .allMatch(
-            result ->
-                value(result).value().equals(Optional.of(value))
-                    || value(result).value().equals(Optional.of(largestValue)));
+        .allMatch(result ->
+            value(result).value().equals(Optional.of(value))
+                || value(result).value().equals(Optional.of(largestValue)));
     assertThat(largest).isBetween(FRAME / 2, FRAME);
     assertThat(asked).containsOnlyKeys("WriteAll", "ReadAll");
   }
@@ -289,10 +287,8 @@ final class BatchTest {
     assertThat(value(readAll(cluster.node(0), keys)))
         .allMatch(each -> kind(each) == Failure.Kind.UNAVAILABLE);
     assertThat(value(writeAll(cluster.node(0), writes(keys))))
-        .allMatch(
-            each ->
-                kind(each) == Failure.Kind.UNAVAILABLE
-                    || kind(each) == Failure.Kind.OUTCOME_UNKNOWN);
+        .allMatch(each ->
+            kind(each) == Failure.Kind.UNAVAILABLE || kind(each) == Failure.Kind.OUTCOME_UNKNOWN);
     assertThat(Duration.ofNanos(cluster.simulation.now() - began))
         .isLessThan(Cluster.TIMEOUT.multipliedBy(2).plusMillis(200));
   }

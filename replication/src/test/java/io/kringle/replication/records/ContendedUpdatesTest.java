@@ -38,15 +38,11 @@ final class ContendedUpdatesTest {
 
   private Result<UpdateAttempt.Outcome> attempt(int node, int number, long version) {
     Cluster.Node at = cluster.node(node);
-    return at.call(
-        done ->
-            at.replication
-                .records()
-                .update(
-                    write(version, "update"),
-                    new UpdateAttempt(number, false),
-                    Cluster.TIMEOUT,
-                    done));
+    return at.call(done ->
+        at.replication
+            .records()
+            .update(
+                write(version, "update"), new UpdateAttempt(number, false), Cluster.TIMEOUT, done));
   }
 
   private static Result<UpdateAttempt.Outcome> conflict(long version, String value) {
@@ -93,13 +89,12 @@ final class ContendedUpdatesTest {
     long begun = cluster.simulation.now();
 
     Result<Transactions.Observation> read =
-        reader.call(
-            done ->
-                reader
-                    .replication
-                    .records()
-                    .transactions()
-                    .read(KEY, Optional.of(younger), Cluster.TIMEOUT, done));
+        reader.call(done ->
+            reader
+                .replication
+                .records()
+                .transactions()
+                .read(KEY, Optional.of(younger), Cluster.TIMEOUT, done));
     long granted = cluster.simulation.now();
     assertThat(attempt(1, 1, 1)).isEqualTo(written(2));
 
@@ -150,12 +145,11 @@ final class ContendedUpdatesTest {
     int total = writers.stream().mapToInt(each -> each.written).sum();
     assertThat(cluster.node(0).get(KEY).map(Versioned::version)).isEqualTo(Result.ok((long) total));
     assertThat(writers)
-        .allSatisfy(
-            each -> {
-              assertThat(each.failures).isZero();
-              assertThat(each.written).isGreaterThan(total / nodes / 3);
-              assertThat(each.mostAttempts).isLessThanOrEqualTo(nodes == 3 ? 4 : 10);
-            });
+        .allSatisfy(each -> {
+          assertThat(each.failures).isZero();
+          assertThat(each.written).isGreaterThan(total / nodes / 3);
+          assertThat(each.mostAttempts).isLessThanOrEqualTo(nodes == 3 ? 4 : 10);
+        });
   }
 
   /** Writes without a pause, each time on the latest version that it knows. */

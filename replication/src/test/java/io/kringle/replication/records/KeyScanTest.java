@@ -129,10 +129,9 @@ class KeyScanTest {
       assertThat(node.disk.keys())
           .isEqualTo(
               keys.stream()
-                  .filter(
-                      key ->
-                          node.groups().stream()
-                              .anyMatch(group -> group.replica.range().contains(Id.ofKey(key))))
+                  .filter(key ->
+                      node.groups().stream()
+                          .anyMatch(group -> group.replica.range().contains(Id.ofKey(key))))
                   .toList());
     }
   }
@@ -228,11 +227,10 @@ class KeyScanTest {
     node.delete("a");
     node.delete("never written");
     ok(
-        node.<Ledgers.Appended>call(
-            done ->
-                node.replication
-                    .ledgers()
-                    .append(LedgerName.of("l"), Bytes.EMPTY, Cluster.TIMEOUT, done)));
+        node.<Ledgers.Appended>call(done ->
+            node.replication
+                .ledgers()
+                .append(LedgerName.of("l"), Bytes.EMPTY, Cluster.TIMEOUT, done)));
     assertThat(node.disk.keyWrites() - before).isEqualTo(3);
     node.write(
         new Write(

@@ -52,13 +52,10 @@ final class RecordExpiryTest {
 
   private Cluster.Node leaderOf(String key) {
     return cluster.live().stream()
-        .filter(
-            node ->
-                node.groups().stream()
-                    .anyMatch(
-                        group ->
-                            group.replica.isLeader()
-                                && group.replica.range().contains(Id.ofKey(key))))
+        .filter(node ->
+            node.groups().stream()
+                .anyMatch(group ->
+                    group.replica.isLeader() && group.replica.range().contains(Id.ofKey(key))))
         .findFirst()
         .orElseThrow();
   }
@@ -133,14 +130,13 @@ final class RecordExpiryTest {
   @ParameterizedTest
   @ValueSource(strings = {"", " ", "text/plain\r\nSet-Cookie: a=b", "\u0000", "\u007f"})
   void rejectsContentTypeThatIsInvalidInHttpHeader(String type) {
-    assertThatThrownBy(
-            () ->
-                new Write(
-                    "k",
-                    WriteCondition.NONE,
-                    Optional.of(Bytes.EMPTY),
-                    Optional.empty(),
-                    Optional.of(type)))
+    assertThatThrownBy(() ->
+            new Write(
+                "k",
+                WriteCondition.NONE,
+                Optional.of(Bytes.EMPTY),
+                Optional.empty(),
+                Optional.of(type)))
         .isInstanceOf(IllegalArgumentException.class);
     assertThat(MediaType.isValid("x".repeat(255))).isTrue();
     assertThat(MediaType.isValid("x".repeat(256))).isFalse();

@@ -186,12 +186,11 @@ final class ReplicatedServiceTest {
   }
 
   private Optional<Failure> put(String... keys) {
-    return withItems(
-        items -> {
-          WriteBatch batch = items.batch();
-          List.of(keys).forEach(key -> batch.put(key, new Sum(1)));
-          return items.change(batch);
-        });
+    return withItems(items -> {
+      WriteBatch batch = items.batch();
+      List.of(keys).forEach(key -> batch.put(key, new Sum(1)));
+      return items.change(batch);
+    });
   }
 
   /** Stores items, and checks a scan both before and after their commit. */

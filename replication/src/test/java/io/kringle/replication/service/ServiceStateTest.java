@@ -281,13 +281,12 @@ final class ServiceStateTest {
 
     Result<Sum> result =
         ring.node()
-            .call(
-                done ->
-                    client.await(
-                        ID,
-                        new Await(1),
-                        Callbacks.within(ring.node().world, Duration.ofSeconds(15), late, done),
-                        () -> {}));
+            .call(done ->
+                client.await(
+                    ID,
+                    new Await(1),
+                    Callbacks.within(ring.node().world, Duration.ofSeconds(15), late, done),
+                    () -> {}));
 
     assertThat(result).isEqualTo(Result.failed(late));
   }
@@ -320,9 +319,8 @@ final class ServiceStateTest {
         start(
             target,
             builder ->
-                builder.onRestore(
-                    (key, item) ->
-                        key.equals("sum") ? Optional.of(new Sum(42)) : Optional.empty()));
+                builder.onRestore((key, item) ->
+                    key.equals("sum") ? Optional.of(new Sum(42)) : Optional.empty()));
     long time = ring.node().replication.collections().time(ID);
 
     target.restore(ring.backup());

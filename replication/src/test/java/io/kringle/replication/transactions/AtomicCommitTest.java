@@ -112,9 +112,8 @@ final class AtomicCommitTest {
 
     assertThat(entriesAfter(before))
         .singleElement()
-        .satisfies(
-            entry ->
-                assertThat(entry.rows()).hasSize(10).noneMatch(row -> row.has(RowChange.LOCKED)));
+        .satisfies(entry ->
+            assertThat(entry.rows()).hasSize(10).noneMatch(row -> row.has(RowChange.LOCKED)));
     assertThat(versions(keys)).containsOnly(1L);
   }
 

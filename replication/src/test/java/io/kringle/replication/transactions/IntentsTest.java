@@ -273,9 +273,8 @@ final class IntentsTest {
     KeyScan.Page page =
         value(
             node()
-                .<KeyScan.Page>call(
-                    done ->
-                        records.scan(new KeyScan("", "", 10, false), BOUND.multipliedBy(2), done)));
+                .<KeyScan.Page>call(done ->
+                    records.scan(new KeyScan("", "", 10, false), BOUND.multipliedBy(2), done)));
     cluster.run(MOMENT);
 
     assertThat(page.records()).extracting(KeyScan.Listed::key).containsExactly("a", "aa", "b");

@@ -212,9 +212,8 @@ final class WatchInLargeRingTest {
     lose(HintMessage.class::isInstance);
     cluster.run(Duration.ofSeconds(22));
     assertThat(sent)
-        .anyMatch(
-            message ->
-                message instanceof WatchRequest poll && poll.after() == WatchRequest.LOG_START);
+        .anyMatch(message ->
+            message instanceof WatchRequest poll && poll.after() == WatchRequest.LOG_START);
     assertThat(observer.events).hasSize(3);
   }
 }

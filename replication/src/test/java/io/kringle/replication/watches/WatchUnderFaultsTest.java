@@ -172,24 +172,23 @@ final class WatchUnderFaultsTest {
     /** Whatever was acknowledged before the moment that a watch names was told by it. */
     private void checkFreshness() {
       for (WatchObserver observer : observers) {
-        acknowledged.forEach(
-            (key, versions) -> {
-              boolean concerns =
-                  observer.what.isPrefix()
-                      ? key.startsWith(observer.what.text())
-                      : key.equals(observer.what.text());
-              OptionalLong asOf = concerns ? observer.watch.asOf(key) : OptionalLong.empty();
-              if (asOf.isPresent()) {
-                fresh++;
-                Map.Entry<Long, Long> newest = versions.lowerEntry(asOf.getAsLong());
-                boolean isGone = observer.value(key).equals("none");
-                if (newest != null && !isGone) {
-                  assertThat(observer.version(key))
-                      .as("%s of %s as of %d", observer.what, key, asOf.getAsLong())
-                      .isGreaterThanOrEqualTo(newest.getValue());
-                }
-              }
-            });
+        acknowledged.forEach((key, versions) -> {
+          boolean concerns =
+              observer.what.isPrefix()
+                  ? key.startsWith(observer.what.text())
+                  : key.equals(observer.what.text());
+          OptionalLong asOf = concerns ? observer.watch.asOf(key) : OptionalLong.empty();
+          if (asOf.isPresent()) {
+            fresh++;
+            Map.Entry<Long, Long> newest = versions.lowerEntry(asOf.getAsLong());
+            boolean isGone = observer.value(key).equals("none");
+            if (newest != null && !isGone) {
+              assertThat(observer.version(key))
+                  .as("%s of %s as of %d", observer.what, key, asOf.getAsLong())
+                  .isGreaterThanOrEqualTo(newest.getValue());
+            }
+          }
+        });
       }
     }
 

@@ -74,9 +74,8 @@ final class OtherRings implements RingListener {
     return seen.entrySet().stream()
         .filter(other -> seeds.contains(other.getKey()))
         .filter(other -> other.getValue().isOtherRing() == isOtherRing)
-        .map(
-            other ->
-                "the seed " + other.getKey() + " refuses this node: " + other.getValue().reason())
+        .map(other ->
+            "the seed " + other.getKey() + " refuses this node: " + other.getValue().reason())
         .toList();
   }
 }

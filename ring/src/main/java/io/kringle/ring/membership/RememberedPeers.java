@@ -142,14 +142,13 @@ public final class RememberedPeers {
   /** Records a failure to reach the peer at this endpoint, if one is remembered. */
   public void failed(Endpoint endpoint) {
     at(endpoint)
-        .ifPresent(
-            known -> {
-              version++;
-              int failures =
-                  known.failures() == Integer.MAX_VALUE ? known.failures() : known.failures() + 1;
-              double colder = known.heatAt(contacts) / 2;
-              put(new Entry(known.peer(), colder, contacts, failures, known.reachedIn()));
-            });
+        .ifPresent(known -> {
+          version++;
+          int failures =
+              known.failures() == Integer.MAX_VALUE ? known.failures() : known.failures() + 1;
+          double colder = known.heatAt(contacts) / 2;
+          put(new Entry(known.peer(), colder, contacts, failures, known.reachedIn()));
+        });
   }
 
   /** Removes a peer that has left permanently. */

@@ -65,11 +65,10 @@ final class RingReplacement {
     awaited = new LinkedHashSet<>(members);
     for (Peer member : known) {
       entryAddress(member)
-          .ifPresent(
-              entry -> {
-                notForeign.add(entry);
-                awaitedAtEntries.put(member.id(), member);
-              });
+          .ifPresent(entry -> {
+            notForeign.add(entry);
+            awaitedAtEntries.put(member.id(), member);
+          });
     }
     needsSeed =
         !seeds.configured().isEmpty() && (reported.isEmpty() || !awaitedAtEntries.isEmpty());

@@ -60,13 +60,12 @@ final class Seeds {
   /** Looks up the wanted names. From now on, {@code answered} runs at the end of each lookup. */
   void refresh(Predicate<Endpoint> isWanted, Runnable answered) {
     listener = answered;
-    names.forEach(
-        (seed, name) -> {
-          if (!name.isInFlight && isWanted.test(seed)) {
-            name.isInFlight = true;
-            world.resolver().resolve(seed, answer -> onAnswer(name, answer));
-          }
-        });
+    names.forEach((seed, name) -> {
+      if (!name.isInFlight && isWanted.test(seed)) {
+        name.isInFlight = true;
+        world.resolver().resolve(seed, answer -> onAnswer(name, answer));
+      }
+    });
   }
 
   private void onAnswer(Name name, Result<List<Endpoint>> answer) {
@@ -88,13 +87,12 @@ final class Seeds {
   /** Returns the addresses of all seeds, but a name itself if it is known to be one node's. */
   List<Endpoint> addresses(Predicate<Endpoint> isAdvertised) {
     return configured.stream()
-        .flatMap(
-            seed -> {
-              Name name = names.get(seed);
-              return name == null || isAdvertised.test(seed)
-                  ? Stream.of(seed)
-                  : name.addresses.stream();
-            })
+        .flatMap(seed -> {
+          Name name = names.get(seed);
+          return name == null || isAdvertised.test(seed)
+              ? Stream.of(seed)
+              : name.addresses.stream();
+        })
         .distinct()
         .toList();
   }
@@ -115,12 +113,11 @@ final class Seeds {
   /** Describes each name whose latest lookup has given no address. */
   List<String> problems() {
     List<String> lines = new ArrayList<>();
-    names.forEach(
-        (seed, name) -> {
-          if (!name.problem.isEmpty()) {
-            lines.add(seed + ": " + name.problem);
-          }
-        });
+    names.forEach((seed, name) -> {
+      if (!name.problem.isEmpty()) {
+        lines.add(seed + ": " + name.problem);
+      }
+    });
     return lines;
   }
 }

@@ -97,13 +97,12 @@ public final class EvenIds {
     double part = 0.5 + JITTER * keyId.low() / Integer.MAX_VALUE;
     return IntStream.range(0, gaps.length)
         .filter(i -> large > 0 && gaps[i] >= large)
-        .mapToObj(
-            i ->
-                new Candidate(
-                    at(sorted.get(i).fraction() + part * gaps[i], keyId),
-                    run(gaps, i, -1, large),
-                    run(gaps, i, 1, large),
-                    gap(gaps, i - 1) + gaps[i] + gap(gaps, i + 1)))
+        .mapToObj(i ->
+            new Candidate(
+                at(sorted.get(i).fraction() + part * gaps[i], keyId),
+                run(gaps, i, -1, large),
+                run(gaps, i, 1, large),
+                gap(gaps, i - 1) + gaps[i] + gap(gaps, i + 1)))
         .max(
             Comparator.comparingInt(
                     (Candidate each) -> Math.min(each.before, 1) + Math.min(each.after, 1))

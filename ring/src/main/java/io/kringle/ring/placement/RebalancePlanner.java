@@ -86,10 +86,9 @@ public record RebalancePlanner(int replicas, int perSide) {
         node -> byZone.computeIfAbsent(node.zone(), any -> new ArrayList<>()).add(node));
     record ZoneOccurrence(double at, String zone) {}
     List<ZoneOccurrence> turns = new ArrayList<>();
-    byZone.forEach(
-        (zone, nodes) ->
-            IntStream.range(0, nodes.size())
-                .forEach(i -> turns.add(new ZoneOccurrence((i + 0.5) / nodes.size(), zone))));
+    byZone.forEach((zone, nodes) ->
+        IntStream.range(0, nodes.size())
+            .forEach(i -> turns.add(new ZoneOccurrence((i + 0.5) / nodes.size(), zone))));
     return turns.stream()
         .sorted(Comparator.comparingDouble(ZoneOccurrence::at))
         .map(ZoneOccurrence::zone)

@@ -31,13 +31,11 @@ class RefusingSeedsTest extends OneNode {
   /** Returns the configured seed, what its node advertises, and the kind of refusal. */
   static Stream<Arguments> setUps() {
     return seeds()
-        .flatMap(
-            seed ->
-                Stream.of(ADDRESS, NAME, OTHER_NAME)
-                    .flatMap(
-                        advertised ->
-                            Stream.of(true, false)
-                                .map(isOtherRing -> Arguments.of(seed, advertised, isOtherRing))));
+        .flatMap(seed ->
+            Stream.of(ADDRESS, NAME, OTHER_NAME)
+                .flatMap(advertised ->
+                    Stream.of(true, false)
+                        .map(isOtherRing -> Arguments.of(seed, advertised, isOtherRing))));
   }
 
   private void start(Endpoint seed, boolean isOtherRing) {

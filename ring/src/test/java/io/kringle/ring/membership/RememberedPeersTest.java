@@ -77,12 +77,11 @@ class RememberedPeersTest {
     assertThat(heats).isSortedAccordingTo((a, b) -> Double.compare(b, a));
     memory.reached(peer(7));
     assertThat(memory.snapshot())
-        .anySatisfy(
-            known -> {
-              assertThat(known.peer()).isEqualTo(peer(7));
-              assertThat(known.heat()).isGreaterThanOrEqualTo(1);
-              assertThat(known.failures()).isZero();
-            });
+        .anySatisfy(known -> {
+          assertThat(known.peer()).isEqualTo(peer(7));
+          assertThat(known.heat()).isGreaterThanOrEqualTo(1);
+          assertThat(known.failures()).isZero();
+        });
   }
 
   @Test
@@ -107,11 +106,10 @@ class RememberedPeersTest {
     assertThat(memory.snapshot().get(1).failures()).isEqualTo(2);
     memory.reachedAt(peer(1).endpoint());
     assertThat(memory.snapshot().get(0))
-        .satisfies(
-            known -> {
-              assertThat(known.peer()).isEqualTo(peer(1));
-              assertThat(known.failures()).isZero();
-            });
+        .satisfies(known -> {
+          assertThat(known.peer()).isEqualTo(peer(1));
+          assertThat(known.failures()).isZero();
+        });
   }
 
   @Test

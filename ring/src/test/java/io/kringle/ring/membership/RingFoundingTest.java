@@ -156,12 +156,10 @@ class RingFoundingTest extends OneNode {
     world.pass(JoinAttempt.LOG_INTERVAL);
     assertThat(world.reported("join-pending"))
         .singleElement()
-        .satisfies(
-            event ->
-                assertThat(event.fields())
-                    .contains(new Event.Field("elapsed", "5s"))
-                    .anyMatch(
-                        field -> field.value().contains("no response from [" + FAR.endpoint())));
+        .satisfies(event ->
+            assertThat(event.fields())
+                .contains(new Event.Field("elapsed", "5s"))
+                .anyMatch(field -> field.value().contains("no response from [" + FAR.endpoint())));
 
     waits(NEAR, 3);
     waits(FAR, 3);

@@ -26,12 +26,11 @@ class AdmissionAfterRestartTest {
           node.services().service("heavy", String.class, String.class);
       service
           .needs(ResourceRequest.cpu(1))
-          .handleAsync(
-              (request, call) -> {
-                CompletableFuture<String> answer = new CompletableFuture<>();
-                handled.add(answer);
-                return answer;
-              });
+          .handleAsync((request, call) -> {
+            CompletableFuture<String> answer = new CompletableFuture<>();
+            handled.add(answer);
+            return answer;
+          });
       node.services().service("ping").handle((request, context) -> request);
 
       var unused = service.call("a", "first", CALL);

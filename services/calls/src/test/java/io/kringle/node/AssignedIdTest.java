@@ -56,11 +56,10 @@ final class AssignedIdTest {
       early.add(
           Kringle.builder()
               .seeds(seed)
-              .beforeJoin(
-                  node -> {
-                    node.services().service("echo").handle((request, context) -> request);
-                    prepared.complete(true);
-                  })
+              .beforeJoin(node -> {
+                node.services().service("echo").handle((request, context) -> request);
+                prepared.complete(true);
+              })
               .start());
       Await.join(prepared);
     }
@@ -77,13 +76,12 @@ final class AssignedIdTest {
   void foundersAreEvenlySpaced() {
     List<String> seeds = FreeAddresses.of(3);
     seeds.stream()
-        .map(
-            at ->
-                Kringle.builder()
-                    .listen(at)
-                    .seeds(seeds.toArray(String[]::new))
-                    .set("expect", 3)
-                    .start())
+        .map(at ->
+            Kringle.builder()
+                .listen(at)
+                .seeds(seeds.toArray(String[]::new))
+                .set("expect", 3)
+                .start())
         .toList()
         .forEach(this::started);
 

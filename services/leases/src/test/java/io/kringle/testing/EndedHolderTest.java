@@ -22,9 +22,8 @@ final class EndedHolderTest {
       Holder holder = new Holder();
       ring.member(0)
           .instance()
-          .inStep(
-              stack ->
-                  stack.layer(LeasesLayer.class).client().acquire(SPEC, any -> {}).heldBy(holder));
+          .inStep(stack ->
+              stack.layer(LeasesLayer.class).client().acquire(SPEC, any -> {}).heldBy(holder));
       ring.await(() -> holder.renewals == 3, TTL);
       ring.run(Duration.ofMillis(100));
 

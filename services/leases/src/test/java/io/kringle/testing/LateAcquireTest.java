@@ -101,12 +101,11 @@ final class LateAcquireTest {
     CommandId id = new CommandId(session, 1);
     ring.member(sender)
         .instance()
-        .inStep(
-            stack ->
-                stack(sender)
-                    .services()
-                    .collections()
-                    .request(SHARD, request, RequestOptions.command(id, LIMIT), results::add));
+        .inStep(stack ->
+            stack(sender)
+                .services()
+                .collections()
+                .request(SHARD, request, RequestOptions.command(id, LIMIT), results::add));
     ring.await(() -> !results.isEmpty(), LIMIT);
     return results.get(0).<Object>fold(response -> response, failure -> failure);
   }

@@ -123,10 +123,9 @@ public abstract class ServiceContract<R extends Message> {
   @Test
   void anUnknownRequestIsRejected() {
     Result<Message> result =
-        await(
-            done ->
-                collections(sender)
-                    .request(collection(), foreignRequest(), RequestOptions.within(LIMIT), done));
+        await(done ->
+            collections(sender)
+                .request(collection(), foreignRequest(), RequestOptions.within(LIMIT), done));
 
     assertThat(failure(result).kind()).isEqualTo(Failure.Kind.INVALID);
     value(callCommand());

@@ -52,15 +52,14 @@ final class SimulatedCall {
     this.name = name;
     this.onLoop = onLoop;
     this.thread = thread;
-    thread.assign(
-        () -> {
-          try {
-            code.run();
-          } catch (Throwable failure) {
-            thrown = failure;
-          }
-          done = true;
-        });
+    thread.assign(() -> {
+      try {
+        code.run();
+      } catch (Throwable failure) {
+        thrown = failure;
+      }
+      done = true;
+    });
   }
 
   /**

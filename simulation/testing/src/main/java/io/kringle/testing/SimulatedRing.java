@@ -370,11 +370,10 @@ public final class SimulatedRing<S> implements AutoCloseable {
 
   /** Advances virtual time. */
   public void run(Duration duration) {
-    lockstep.advance(
-        () -> {
-          simulation.run(duration);
-          return true;
-        });
+    lockstep.advance(() -> {
+      simulation.run(duration);
+      return true;
+    });
   }
 
   /**
@@ -451,11 +450,10 @@ public final class SimulatedRing<S> implements AutoCloseable {
   public void close() {
     try {
       if (lockstep.isUsable()) {
-        lockstep.advance(
-            () -> {
-              members.forEach(SimulatedMember::checkInvariants);
-              return true;
-            });
+        lockstep.advance(() -> {
+          members.forEach(SimulatedMember::checkInvariants);
+          return true;
+        });
       }
     } finally {
       lockstep.close();

@@ -132,12 +132,11 @@ public final class SimulatedRingBuilder<S> {
   /** Like {@link #beforeJoin}, but skips clients. */
   public SimulatedRingBuilder<S> beforeMemberJoin(Consumer<Kringle> setup) {
     beforeJoin =
-        beforeJoin.andThen(
-            (config, node) -> {
-              if (!config.client()) {
-                setup.accept(node);
-              }
-            });
+        beforeJoin.andThen((config, node) -> {
+          if (!config.client()) {
+            setup.accept(node);
+          }
+        });
     return this;
   }
 
@@ -147,12 +146,11 @@ public final class SimulatedRingBuilder<S> {
    */
   public SimulatedRingBuilder<S> beforeClientJoin(Consumer<Kringle> setup) {
     beforeJoin =
-        beforeJoin.andThen(
-            (config, node) -> {
-              if (config.client()) {
-                setup.accept(node);
-              }
-            });
+        beforeJoin.andThen((config, node) -> {
+          if (config.client()) {
+            setup.accept(node);
+          }
+        });
     return this;
   }
 

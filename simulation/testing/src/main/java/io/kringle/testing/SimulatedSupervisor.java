@@ -82,15 +82,14 @@ final class SimulatedSupervisor implements Supervisor {
     instance.reboot(between);
     var unused =
         start()
-            .whenComplete(
-                (ring, failure) -> {
-                  if (failure == null) {
-                    restarted.run();
-                  } else {
-                    giveUp(failure);
-                  }
-                  joined.complete(null);
-                });
+            .whenComplete((ring, failure) -> {
+              if (failure == null) {
+                restarted.run();
+              } else {
+                giveUp(failure);
+              }
+              joined.complete(null);
+            });
   }
 
   /** Restarts the node once if its storage asks for it, but only after it has joined its ring. */
@@ -104,11 +103,10 @@ final class SimulatedSupervisor implements Supervisor {
   private final class ReplacementListener implements RingListener {
     @Override
     public void ringReplaced(String reason) {
-      instance.inStep(
-          stack -> {
-            instance.directory().memory().forget();
-            giveUp(new KringleException(KringleException.Kind.CLOSED, reason));
-          });
+      instance.inStep(stack -> {
+        instance.directory().memory().forget();
+        giveUp(new KringleException(KringleException.Kind.CLOSED, reason));
+      });
     }
   }
 
@@ -169,11 +167,10 @@ final class SimulatedSupervisor implements Supervisor {
     Timer late = instance.world().after(instance.config().departureTimeout(), this::end);
     stack
         .lifecycle()
-        .stop(
-            () -> {
-              late.cancel();
-              end();
-            });
+        .stop(() -> {
+          late.cancel();
+          end();
+        });
   }
 
   private void end() {

@@ -165,13 +165,12 @@ class SimulatedArcsTest {
 
   private static BigInteger size(List<IdRange> ranges) {
     return ranges.stream()
-        .map(
-            range ->
-                range.isWholeRing()
-                    ? CIRCLE
-                    : new BigInteger(range.to(), 16)
-                        .subtract(new BigInteger(range.from(), 16))
-                        .mod(CIRCLE))
+        .map(range ->
+            range.isWholeRing()
+                ? CIRCLE
+                : new BigInteger(range.to(), 16)
+                    .subtract(new BigInteger(range.from(), 16))
+                    .mod(CIRCLE))
         .reduce(BigInteger.ZERO, BigInteger::add);
   }
 

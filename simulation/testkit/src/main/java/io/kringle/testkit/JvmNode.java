@@ -106,15 +106,14 @@ public record JvmNode(Process process, String id, String listen, String http)
   /** Returns the options of this JVM that child JVMs need too. */
   private static List<String> inherited() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(
-            option ->
-                option.startsWith("--")
-                    || option.startsWith("-XX:+Use")
-                    || option.equals("-XX:+UnlockDiagnosticVMOptions")
-                    || option.equals("-XX:-BytecodeVerificationRemote")
-                    || option.startsWith("-XX:SharedArchiveFile")
-                    || option.startsWith("-Xlog")
-                    || option.startsWith("-Djava.util.concurrent"))
+        .filter(option ->
+            option.startsWith("--")
+                || option.startsWith("-XX:+Use")
+                || option.equals("-XX:+UnlockDiagnosticVMOptions")
+                || option.equals("-XX:-BytecodeVerificationRemote")
+                || option.startsWith("-XX:SharedArchiveFile")
+                || option.startsWith("-Xlog")
+                || option.startsWith("-Djava.util.concurrent"))
         .toList();
   }
 

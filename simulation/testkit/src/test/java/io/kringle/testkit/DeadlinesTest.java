@@ -54,11 +54,10 @@ class DeadlinesTest {
     List<String> log = new ArrayList<>();
     List<String> expected = new ArrayList<>();
     TreeMap<List<Long>, Integer> model =
-        new TreeMap<>(
-            (a, b) -> {
-              int byTime = a.get(0).compareTo(b.get(0));
-              return byTime != 0 ? byTime : a.get(1).compareTo(b.get(1));
-            });
+        new TreeMap<>((a, b) -> {
+          int byTime = a.get(0).compareTo(b.get(0));
+          return byTime != 0 ? byTime : a.get(1).compareTo(b.get(1));
+        });
     List<Named> all = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       all.add(new Named(i, log, simulation));

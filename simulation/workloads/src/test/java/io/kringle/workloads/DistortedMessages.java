@@ -65,11 +65,10 @@ public final class DistortedMessages {
           boolean isConfused =
               !self.isClient() && world.now() > QUIET.toNanos() && random.nextInt(ONE_OF) == 0;
           Optional<Message> other = isConfused ? distortion.of(message) : Optional.empty();
-          other.ifPresent(
-              sent -> {
-                count++;
-                last = sent + " in place of " + message;
-              });
+          other.ifPresent(sent -> {
+            count++;
+            last = sent + " in place of " + message;
+          });
           return super.send(to, other.orElse(message));
         }
       };

@@ -164,14 +164,13 @@ public final class Forgery {
       long sequence, ReplicationMessage.Promise promise) {
     return promise
         .disk()
-        .map(
-            disk ->
-                promise.on(
-                    new DiskState(
-                        disk.bootId(),
-                        Math.max(sequence, disk.start()),
-                        Math.max(sequence, disk.sequence()),
-                        disk.integrity())))
+        .map(disk ->
+            promise.on(
+                new DiskState(
+                    disk.bootId(),
+                    Math.max(sequence, disk.start()),
+                    Math.max(sequence, disk.sequence()),
+                    disk.integrity())))
         .orElse(promise);
   }
 }

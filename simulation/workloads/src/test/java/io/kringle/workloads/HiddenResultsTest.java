@@ -39,16 +39,15 @@ final class HiddenResultsTest {
   @Test
   void findsASecondResponse() {
     assertThat(
-            violation(
-                records -> {
-                  WriteInterceptor twice =
-                      (write, timeout, done) ->
-                          records.write(
-                              write,
-                              timeout,
-                              write.is(Edit.Increment.class) ? done.andThen(done) : done);
-                  return twice.around(records);
-                }))
+            violation(records -> {
+              WriteInterceptor twice =
+                  (write, timeout, done) ->
+                      records.write(
+                          write,
+                          timeout,
+                          write.is(Edit.Increment.class) ? done.andThen(done) : done);
+              return twice.around(records);
+            }))
         .get(STRING)
         .contains("got a second response");
   }
@@ -56,14 +55,13 @@ final class HiddenResultsTest {
   @Test
   void findsACallThatNeverCompletes() {
     assertThat(
-            violation(
-                records -> {
-                  WriteInterceptor mute =
-                      (write, timeout, done) ->
-                          records.write(
-                              write, timeout, write.is(Edit.Increment.class) ? result -> {} : done);
-                  return mute.around(records);
-                }))
+            violation(records -> {
+              WriteInterceptor mute =
+                  (write, timeout, done) ->
+                      records.write(
+                          write, timeout, write.is(Edit.Increment.class) ? result -> {} : done);
+              return mute.around(records);
+            }))
         .get(STRING)
         .contains("does not complete");
   }

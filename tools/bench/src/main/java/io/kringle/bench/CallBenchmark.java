@@ -67,10 +67,9 @@ public final class CallBenchmark {
     node.services().onLoop().service(ON_LOOP).handle((request, context) -> request);
     node.services().service(ON_THREAD).handle((request, context) -> request);
     busyService(node)
-        .handleAsync(
-            (request, call) ->
-                new CompletableFuture<String>()
-                    .completeOnTimeout("", SERVICE_MILLIS, TimeUnit.MILLISECONDS));
+        .handleAsync((request, call) ->
+            new CompletableFuture<String>()
+                .completeOnTimeout("", SERVICE_MILLIS, TimeUnit.MILLISECONDS));
   }
 
   private static KringleService<String, String> busyService(Kringle node) {
@@ -105,9 +104,8 @@ public final class CallBenchmark {
             service
                 .call(keys.get(number % KEYS), "", BUSY_CALL)
                 .onLoop()
-                .whenComplete(
-                    (response, failure) ->
-                        errors.addAndGet(failure == null || isRefusal(failure) ? 0 : 1));
+                .whenComplete((response, failure) ->
+                    errors.addAndGet(failure == null || isRefusal(failure) ? 0 : 1));
     int capacity = Runtime.getRuntime().availableProcessors() * 1_000 / SERVICE_MILLIS;
     Duration length = options.seconds("seconds");
 

@@ -97,11 +97,10 @@ public final class EntityBenchmark {
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "bench");
     var unused = node.ended().whenComplete((ended, failure) -> system.terminate());
     Behavior<Echo> echo =
-        Behaviors.receiveMessage(
-            message -> {
-              message.replyTo().tell(message.payload());
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(message -> {
+          message.replyTo().tell(message.payload());
+          return Behaviors.same();
+        });
     node.entities().register(ActorEntity.of(ECHO, system, key -> echo, Echo::new));
     byte[] ok = {1};
     node.entities()

@@ -199,12 +199,11 @@ public final class LeaseBenchmark {
     victim.process().ask("hold doomed- " + NAMES);
     List<KringleFuture<Long>> grants =
         IntStream.range(0, NAMES)
-            .mapToObj(
-                i ->
-                    leases
-                        .acquire("doomed-" + i, TTL, WAIT)
-                        .onLoop()
-                        .thenApply(lease -> System.nanoTime()))
+            .mapToObj(i ->
+                leases
+                    .acquire("doomed-" + i, TTL, WAIT)
+                    .onLoop()
+                    .thenApply(lease -> System.nanoTime()))
             .toList();
     awaitWaiter("doomed-" + (NAMES - 1));
     long killed = System.nanoTime();

@@ -44,45 +44,43 @@ final class LostWriteProbe {
     store
         .put(key, value)
         .onLoop()
-        .whenComplete(
-            (result, failure) -> {
-              if (failure != null) {
-                failed.incrementAndGet();
-                SOON.execute(this::write);
-                return;
-              }
-              long now = System.nanoTime();
-              longest.accumulateAndGet(now - lastWrite.getAndSet(now), Math::max);
-              acknowledged.incrementAndGet();
-              if (result.version() <= expected.version()) {
-                missing.incrementAndGet();
-              }
-              expected = new StoreEntry(key, result.version(), Optional.of(value));
-              SOON.execute(this::read);
-            });
+        .whenComplete((result, failure) -> {
+          if (failure != null) {
+            failed.incrementAndGet();
+            SOON.execute(this::write);
+            return;
+          }
+          long now = System.nanoTime();
+          longest.accumulateAndGet(now - lastWrite.getAndSet(now), Math::max);
+          acknowledged.incrementAndGet();
+          if (result.version() <= expected.version()) {
+            missing.incrementAndGet();
+          }
+          expected = new StoreEntry(key, result.version(), Optional.of(value));
+          SOON.execute(this::read);
+        });
   }
 
   private void read() {
     store
         .get(key)
         .onLoop()
-        .whenComplete(
-            (entry, failure) -> {
-              if (failure != null) {
-                failed.incrementAndGet();
-                SOON.execute(this::read);
-                return;
-              }
-              if (!isExpected(entry)) {
-                missing.incrementAndGet();
-              }
-              expected = entry;
-              if (isEnding) {
-                ended.complete(null);
-              } else {
-                SOON.execute(this::write);
-              }
-            });
+        .whenComplete((entry, failure) -> {
+          if (failure != null) {
+            failed.incrementAndGet();
+            SOON.execute(this::read);
+            return;
+          }
+          if (!isExpected(entry)) {
+            missing.incrementAndGet();
+          }
+          expected = entry;
+          if (isEnding) {
+            ended.complete(null);
+          } else {
+            SOON.execute(this::write);
+          }
+        });
   }
 
   /** A write of unknown outcome may have come later, as a version of its own. */

@@ -59,13 +59,12 @@ final class ScaleFigures {
 
   static void describe(Map<String, Long> figures, ResultLine line) {
     double nodes = figures.getOrDefault(NODES, 1L);
-    figures.forEach(
-        (name, value) -> {
-          if (name.startsWith(SUM)) {
-            line.add("mean-%s=%.1f", name.substring(SUM.length()), value / nodes);
-          } else {
-            line.add("%s=%d", name, value);
-          }
-        });
+    figures.forEach((name, value) -> {
+      if (name.startsWith(SUM)) {
+        line.add("mean-%s=%.1f", name.substring(SUM.length()), value / nodes);
+      } else {
+        line.add("%s=%d", name, value);
+      }
+    });
   }
 }

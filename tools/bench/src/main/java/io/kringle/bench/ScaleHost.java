@@ -98,15 +98,14 @@ final class ScaleHost {
 
   private void work(Duration length) {
     figures.count("failed", 0);
-    onEach(
-        worker -> {
-          long before = frames(worker);
-          long began = System.nanoTime();
-          worker.work(length);
-          long rate = Math.round((frames(worker) - before) * 1e9 / (System.nanoTime() - began));
-          long connections = BenchRing.metric(worker.node(), "kringle_transport_connections");
-          figures.node(Map.of("messages-per-second", rate, "connections", connections));
-        });
+    onEach(worker -> {
+      long before = frames(worker);
+      long began = System.nanoTime();
+      worker.work(length);
+      long rate = Math.round((frames(worker) - before) * 1e9 / (System.nanoTime() - began));
+      long connections = BenchRing.metric(worker.node(), "kringle_transport_connections");
+      figures.node(Map.of("messages-per-second", rate, "connections", connections));
+    });
   }
 
   private static long frames(ScaleWorker worker) {
@@ -134,10 +133,9 @@ final class ScaleHost {
   /** Runs a task for every node, each on a thread of its own, and waits for all. */
   private void onEach(Consumer<ScaleWorker> task) {
     workers.stream()
-        .map(
-            worker ->
-                CompletableFuture.runAsync(
-                    () -> task.accept(worker), run -> new Thread(run, "worker").start()))
+        .map(worker ->
+            CompletableFuture.runAsync(
+                () -> task.accept(worker), run -> new Thread(run, "worker").start()))
         .toList()
         .forEach(CompletableFuture::join);
   }

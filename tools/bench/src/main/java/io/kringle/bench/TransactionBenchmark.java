@@ -64,12 +64,11 @@ public final class TransactionBenchmark {
 
     @Override
     public CompletionStage<?> transfer(String from, String to) {
-      return store.transact(
-          tx -> {
-            List<StoreEntry> both = tx.getAll(List.of(from, to));
-            tx.put(from, Bank.plus(both.get(0).value().orElseThrow(), -1));
-            tx.put(to, Bank.plus(both.get(1).value().orElseThrow(), 1));
-          });
+      return store.transact(tx -> {
+        List<StoreEntry> both = tx.getAll(List.of(from, to));
+        tx.put(from, Bank.plus(both.get(0).value().orElseThrow(), -1));
+        tx.put(to, Bank.plus(both.get(1).value().orElseThrow(), 1));
+      });
     }
   }
 

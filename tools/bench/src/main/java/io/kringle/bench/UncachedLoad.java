@@ -109,11 +109,10 @@ final class UncachedLoad {
         .onLoop()
         .thenRun(() -> {})
         .onLoop()
-        .exceptionallyCompose(
-            failure -> {
-              repeatedInserts.incrementAndGet();
-              return put(key).onLoop().thenRun(() -> {});
-            });
+        .exceptionallyCompose(failure -> {
+          repeatedInserts.incrementAndGet();
+          return put(key).onLoop().thenRun(() -> {});
+        });
   }
 
   private void prepareProbes(Kringle prober) {

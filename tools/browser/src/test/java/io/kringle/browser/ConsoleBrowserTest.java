@@ -229,12 +229,11 @@ final class ConsoleBrowserTest extends ConsoleFixture {
     KringleQueue<String> queue = node.tasks().queue("mail", String.class);
     AtomicBoolean hasFailed = new AtomicBoolean();
     Registration worker =
-        queue.work(
-            task -> {
-              if (!hasFailed.getAndSet(true)) {
-                throw new NonRetryableException(task);
-              }
-            });
+        queue.work(task -> {
+          if (!hasFailed.getAndSet(true)) {
+            throw new NonRetryableException(task);
+          }
+        });
     queue.enqueue(MARKUP).await();
     page.navigate(address("ring"));
     assertThat(page.getByLabel("Health")).containsText("queue 'mail' has dead tasks");

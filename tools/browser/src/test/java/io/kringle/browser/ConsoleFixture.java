@@ -71,18 +71,16 @@ abstract class ConsoleFixture {
     page = browser.newPage();
     page.setDefaultTimeout((double) PATIENCE.toMillis());
     page.onPageError(faults::add);
-    page.onConsoleMessage(
-        message -> {
-          if (message.text().matches("(?s).*(Content Security Policy|Trusted).*")) {
-            faults.add(message.text());
-          }
-        });
-    page.onRequest(
-        request -> {
-          if (!request.url().startsWith("http://127.0.0.1:") || request.url().contains(admin)) {
-            faults.add("requested " + request.url());
-          }
-        });
+    page.onConsoleMessage(message -> {
+      if (message.text().matches("(?s).*(Content Security Policy|Trusted).*")) {
+        faults.add(message.text());
+      }
+    });
+    page.onRequest(request -> {
+      if (!request.url().startsWith("http://127.0.0.1:") || request.url().contains(admin)) {
+        faults.add("requested " + request.url());
+      }
+    });
   }
 
   @AfterEach

@@ -110,10 +110,9 @@ final class RingPageBrowserTest extends ConsoleFixture {
     page.clock().pauseAt(((Number) page.evaluate("Date.now()")).longValue() + 60_000);
 
     // The reading after the pause may be pending, or its timer may not have been set yet.
-    page.waitForCondition(
-        () -> {
-          page.clock().runFor(50);
-          return rate.textContent().equals("–");
-        });
+    page.waitForCondition(() -> {
+      page.clock().runFor(50);
+      return rate.textContent().equals("–");
+    });
   }
 }

@@ -41,9 +41,8 @@ final class BomTest {
 
   @Test
   void publishedModulesDependOnlyOnPublishedModules() {
-    published.forEach(
-        (name, pom) ->
-            assertThat(matches(DEPENDENCY, pom)).as(name).isSubsetOf(published.keySet()));
+    published.forEach((name, pom) ->
+        assertThat(matches(DEPENDENCY, pom)).as(name).isSubsetOf(published.keySet()));
   }
 
   @Test

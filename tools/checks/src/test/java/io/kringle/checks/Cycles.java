@@ -87,9 +87,8 @@ final class Cycles {
       walk(start, graph, seen, finished);
     }
     Map<String, Set<String>> reversed = new HashMap<>();
-    graph.forEach(
-        (from, targets) ->
-            targets.forEach(to -> reversed.computeIfAbsent(to, key -> new TreeSet<>()).add(from)));
+    graph.forEach((from, targets) ->
+        targets.forEach(to -> reversed.computeIfAbsent(to, key -> new TreeSet<>()).add(from)));
     List<Set<String>> cycles = new ArrayList<>();
     seen.clear();
     for (String start : finished) {

@@ -139,14 +139,11 @@ final class InvariantDocsTest {
         .results()
         .filter(code -> !FOREIGN.contains(code.group(1)))
         .filter(code -> SOURCES.containsKey(code.group(1)) || !isOfTheJdk(code.group(1)))
-        .filter(
-            code -> {
-              Optional<String> source = Optional.ofNullable(SOURCES.get(code.group(1)));
-              Optional<String> method = Optional.ofNullable(code.group(2));
-              return source
-                  .filter(all -> method.isEmpty() || hasMember(all, method.get()))
-                  .isEmpty();
-            })
+        .filter(code -> {
+          Optional<String> source = Optional.ofNullable(SOURCES.get(code.group(1)));
+          Optional<String> method = Optional.ofNullable(code.group(2));
+          return source.filter(all -> method.isEmpty() || hasMember(all, method.get())).isEmpty();
+        })
         .map(code -> code.group())
         .toList();
   }

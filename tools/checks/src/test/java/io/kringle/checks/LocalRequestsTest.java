@@ -33,15 +33,13 @@ final class LocalRequestsTest {
   void noClientCallsTheServerOfASubject() {
     assertThat(
             MainClasses.KRINGLE.stream()
-                .filter(
-                    type ->
-                        type.getName().matches("io.kringle.replication.*Server")
-                            && !type.isEquivalentTo(OperationServer.class))
+                .filter(type ->
+                    type.getName().matches("io.kringle.replication.*Server")
+                        && !type.isEquivalentTo(OperationServer.class))
                 .flatMap(type -> type.getMethods().stream())
-                .filter(
-                    method ->
-                        method.getRawParameterTypes().stream()
-                            .anyMatch(type -> type.isEquivalentTo(Consumer.class)))
+                .filter(method ->
+                    method.getRawParameterTypes().stream()
+                        .anyMatch(type -> type.isEquivalentTo(Consumer.class)))
                 .flatMap(method -> method.getAccessesToSelf().stream())
                 .filter(access -> !access.getOriginOwner().equals(access.getTargetOwner()))
                 .map(access -> access.getOriginOwner().getName()))

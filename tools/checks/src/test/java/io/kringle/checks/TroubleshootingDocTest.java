@@ -56,11 +56,9 @@ final class TroubleshootingDocTest {
   void everySectionSaysWhatItMeansWhatToCheckAndWhatToDo() throws IOException {
     for (String chapter : List.of("Findings", "Errors")) {
       assertThat(sections(chapter))
-          .allSatisfy(
-              section ->
-                  assertThat(section)
-                      .containsSubsequence(
-                          "\n\n**Meaning.** ", "\n\n**Check.** ", "\n\n**Action.** "));
+          .allSatisfy(section ->
+              assertThat(section)
+                  .containsSubsequence("\n\n**Meaning.** ", "\n\n**Check.** ", "\n\n**Action.** "));
     }
   }
 

@@ -82,10 +82,8 @@ final class ArchiveTest {
       assertThat(exitCode(nodes.get(0))).isZero();
 
       Await.await()
-          .untilAsserted(
-              () ->
-                  assertThat(succeed("./kringle", "get", "--node", http.get(2), "k"))
-                      .isEqualTo("v"));
+          .untilAsserted(() ->
+              assertThat(succeed("./kringle", "get", "--node", http.get(2), "k")).isEqualTo("v"));
       assertThat(directory.resolve("data-2/records/CURRENT")).exists();
     } finally {
       nodes.forEach(node -> node.destroyForcibly().onExit().join());

@@ -22,11 +22,10 @@ final class ApplicationProcess {
   static void serve(Kringle node) {
     Runtime.getRuntime()
         .addShutdownHook(
-            new Thread(
-                () -> {
-                  node.close();
-                  Runtime.getRuntime().halt(0);
-                }));
+            new Thread(() -> {
+              node.close();
+              Runtime.getRuntime().halt(0);
+            }));
     System.out.printf(
         "ready id=%s listen=%s http=%s%n",
         node.id(), node.endpoint(), node.httpEndpoint().orElseThrow());

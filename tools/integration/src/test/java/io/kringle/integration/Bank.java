@@ -103,9 +103,8 @@ final class Bank implements AutoCloseable {
   private static Optional<List<Entry>> read(String node, List<String> keys) {
     List<String> gets = keys.stream().map("{\"get\": \"%s\"}"::formatted).toList();
     return send(node, List.of(), gets)
-        .map(
-            results ->
-                IntStream.range(0, keys.size()).mapToObj(results::path).map(Bank::entry).toList());
+        .map(results ->
+            IntStream.range(0, keys.size()).mapToObj(results::path).map(Bank::entry).toList());
   }
 
   private static Entry entry(JsonNode result) {

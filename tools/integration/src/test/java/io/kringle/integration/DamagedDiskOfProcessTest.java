@@ -93,15 +93,14 @@ class DamagedDiskOfProcessTest {
       }
 
       Await.await()
-          .untilAsserted(
-              () -> {
-                for (int i = 0; i < KEYS; i++) {
-                  String value = ring.web("b").get("/v1/kv/key-" + i + "?stale-ok").body();
-                  assertThat(value).endsWith(" " + i);
-                }
-                assertThat(ring.log("b"))
-                    .contains("ERROR", "cannot be read", "copying all readable records", "aside-1");
-              });
+          .untilAsserted(() -> {
+            for (int i = 0; i < KEYS; i++) {
+              String value = ring.web("b").get("/v1/kv/key-" + i + "?stale-ok").body();
+              assertThat(value).endsWith(" " + i);
+            }
+            assertThat(ring.log("b"))
+                .contains("ERROR", "cannot be read", "copying all readable records", "aside-1");
+          });
     }
   }
 

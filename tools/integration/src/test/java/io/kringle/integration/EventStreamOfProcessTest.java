@@ -217,10 +217,9 @@ class EventStreamOfProcessTest {
 
   private static void publishUntilHeard(Web node, String text, BlockingQueue<String> heard) {
     Await.await()
-        .until(
-            () -> {
-              node.post("/v1/topics/t", text);
-              return text.equals(heard.poll(500, TimeUnit.MILLISECONDS));
-            });
+        .until(() -> {
+          node.post("/v1/topics/t", text);
+          return text.equals(heard.poll(500, TimeUnit.MILLISECONDS));
+        });
   }
 }

@@ -49,11 +49,10 @@ final class EveryFeatureOfProcessesTest {
     public static void main(String[] arguments) {
       ApplicationProcess.serve(
           ApplicationProcess.builder(arguments)
-              .beforeJoin(
-                  node -> {
-                    shout(node).handle(text -> text + "!");
-                    node.entities().register(ShoppingCart.ENTITY);
-                  })
+              .beforeJoin(node -> {
+                shout(node).handle(text -> text + "!");
+                node.entities().register(ShoppingCart.ENTITY);
+              })
               .startAndWait());
     }
   }
@@ -125,11 +124,10 @@ final class EveryFeatureOfProcessesTest {
   void transactionMovesWhatWasWrittenBefore() {
     client
         .store()
-        .transact(
-            tx -> {
-              tx.map(balances()).put("bob", tx.map(balances()).get("ann").orElseThrow());
-              tx.map(balances()).put("ann", 0L);
-            })
+        .transact(tx -> {
+          tx.map(balances()).put("bob", tx.map(balances()).get("ann").orElseThrow());
+          tx.map(balances()).put("ann", 0L);
+        })
         .await(LIMIT);
 
     assertThat(balances().get("bob").await(LIMIT)).contains(10L);

@@ -46,10 +46,9 @@ final class HistoryClients {
       List<HistoryClient> clients, BooleanSupplier isOver) {
     List<CompletableFuture<List<Operation>>> running =
         clients.stream()
-            .map(
-                client ->
-                    CompletableFuture.supplyAsync(
-                        () -> client.run(isOver), task -> new Thread(task, "client").start()))
+            .map(client ->
+                CompletableFuture.supplyAsync(
+                    () -> client.run(isOver), task -> new Thread(task, "client").start()))
             .toList();
     return CompletableFuture.allOf(running.toArray(CompletableFuture[]::new))
         .thenApply(over -> running.stream().flatMap(done -> done.join().stream()).toList());

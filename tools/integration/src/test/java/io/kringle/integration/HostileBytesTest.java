@@ -119,18 +119,16 @@ class HostileBytesTest {
       Web node, AtomicBoolean over, AtomicInteger done, int version) {
     String key = "/v1/kv/calm-" + node.base().hashCode();
     return node.putAsync(key, "v" + version)
-        .thenCompose(
-            put -> {
-              assertThat(put.statusCode()).isBetween(200, 201);
-              return Web.sendAsync(node.at(key).GET());
-            })
-        .thenCompose(
-            (HttpResponse<String> read) -> {
-              assertThat(read.body()).isEqualTo("v" + version);
-              done.incrementAndGet();
-              return over.get()
-                  ? CompletableFuture.completedFuture(null)
-                  : client(node, over, done, version + 1);
-            });
+        .thenCompose(put -> {
+          assertThat(put.statusCode()).isBetween(200, 201);
+          return Web.sendAsync(node.at(key).GET());
+        })
+        .thenCompose((HttpResponse<String> read) -> {
+          assertThat(read.body()).isEqualTo("v" + version);
+          done.incrementAndGet();
+          return over.get()
+              ? CompletableFuture.completedFuture(null)
+              : client(node, over, done, version + 1);
+        });
   }
 }

@@ -50,10 +50,9 @@ final class OperatorOfProcessesTest {
       JsonNode problems = last.json("/healthz").path("problems");
       assertThat(problems)
           .extracting(JsonNode::asText)
-          .anyMatch(
-              line ->
-                  line.contains("has had no established leader for")
-                      && line.contains(ring.node(survivors.get(1)).listen() + " is unreachable"));
+          .anyMatch(line ->
+              line.contains("has had no established leader for")
+                  && line.contains(ring.node(survivors.get(1)).listen() + " is unreachable"));
       last.json("/v1/ring/nodes")
           .path("arcs")
           .forEach(arc -> assertThat(arc.path("health").asText()).isEqualTo("unavailable"));
@@ -63,10 +62,9 @@ final class OperatorOfProcessesTest {
   /** A line in one of the logs, behind what was read of each. */
   private static void awaitLine(ProcessRing ring, Map<String, Integer> read, String pattern) {
     Await.await()
-        .until(
-            () ->
-                read.entrySet().stream()
-                    .flatMap(log -> ring.log(log.getKey()).substring(log.getValue()).lines())
-                    .anyMatch(line -> line.matches(DATED + pattern)));
+        .until(() ->
+            read.entrySet().stream()
+                .flatMap(log -> ring.log(log.getKey()).substring(log.getValue()).lines())
+                .anyMatch(line -> line.matches(DATED + pattern)));
   }
 }

@@ -104,13 +104,12 @@ final class ProcessFaults {
       starting.put(name, ring.startAsync(name));
     }
     List<String> ready = new ArrayList<>();
-    starting.forEach(
-        (name, node) -> {
-          if (node.isDone()) {
-            ring.ready(name, node.join());
-            ready.add(name);
-          }
-        });
+    starting.forEach((name, node) -> {
+      if (node.isDone()) {
+        ring.ready(name, node.join());
+        ready.add(name);
+      }
+    });
     ready.forEach(starting::remove);
   }
 

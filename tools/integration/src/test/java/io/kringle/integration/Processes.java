@@ -119,10 +119,9 @@ final class Processes implements AutoCloseable {
   static void killAtOnce(List<JvmNode> victims) {
     CompletableFuture.allOf(
             victims.stream()
-                .map(
-                    node ->
-                        CompletableFuture.runAsync(
-                            node::kill, task -> new Thread(task, "kill").start()))
+                .map(node ->
+                    CompletableFuture.runAsync(
+                        node::kill, task -> new Thread(task, "kill").start()))
                 .toArray(CompletableFuture[]::new))
         .join();
   }

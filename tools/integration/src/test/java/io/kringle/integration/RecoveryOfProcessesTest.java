@@ -61,10 +61,8 @@ class RecoveryOfProcessesTest {
       if (follows
           && arc.path("lags")
               .valueStream()
-              .noneMatch(
-                  lag ->
-                      lag.path("member").asText().equals(id)
-                          && lag.path("entries").asLong() == 0)) {
+              .noneMatch(lag ->
+                  lag.path("member").asText().equals(id) && lag.path("entries").asLong() == 0)) {
         return false;
       }
     }

@@ -188,10 +188,9 @@ class RingOfProcessesTest {
     ring.awaitWhole();
     ring.node("a").kill();
     Await.await()
-        .until(
-            () ->
-                acknowledged.keySet().stream()
-                    .allMatch(key -> ring.web("c").get(key).statusCode() == 200));
+        .until(() ->
+            acknowledged.keySet().stream()
+                .allMatch(key -> ring.web("c").get(key).statusCode() == 200));
     assertEverythingIsThere();
     ring.startAll(List.of("a"));
     ring.awaitWhole();

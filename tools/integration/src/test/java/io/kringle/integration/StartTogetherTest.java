@@ -47,19 +47,17 @@ class StartTogetherTest {
       List<Web> nodes = starting.stream().map(Await::join).map(Web::new).toList();
 
       Await.await()
-          .until(
-              () ->
-                  nodes.stream()
-                      .allMatch(node -> node.json("/v1/ring/nodes").path("nodes").size() == count));
+          .until(() ->
+              nodes.stream()
+                  .allMatch(node -> node.json("/v1/ring/nodes").path("nodes").size() == count));
       assertThat(nodes.stream().map(node -> node.json("/v1/ring").path("ringId").asText()))
           .doesNotContain("")
           .containsOnly(nodes.get(0).json("/v1/ring").path("ringId").asText());
       Await.await()
-          .untilAsserted(
-              () -> {
-                HttpResponse<String> put = nodes.get(0).put("/v1/kv/key", "value");
-                assertThat(put.statusCode()).as(put.body()).isBetween(200, 201);
-              });
+          .untilAsserted(() -> {
+            HttpResponse<String> put = nodes.get(0).put("/v1/kv/key", "value");
+            assertThat(put.statusCode()).as(put.body()).isBetween(200, 201);
+          });
       assertThat(nodes.get(count - 1).get("/v1/kv/key").body()).isEqualTo("value");
     }
   }

@@ -62,9 +62,8 @@ class TopicThroughKillsTest {
             seconds(begin),
             victims);
         readers.forEach((name, reader) -> check(name, reader, writers));
-        readers.forEach(
-            (name, reader) ->
-                assertThat(reader.streams() > 1).as(name).isEqualTo(victims.contains(name)));
+        readers.forEach((name, reader) ->
+            assertThat(reader.streams() > 1).as(name).isEqualTo(victims.contains(name)));
         assertThat(ring.hasBrokenDown()).isFalse();
       } finally {
         readers.values().forEach(TopicReader::close);

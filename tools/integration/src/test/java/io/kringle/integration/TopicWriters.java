@@ -105,16 +105,14 @@ final class TopicWriters {
               .build();
       client
           .sendAsync(request, BodyHandlers.ofString())
-          .handle(
-              (response, failure) -> {
-                answered(text, response, failure);
-                return text;
-              })
-          .exceptionally(
-              wrong -> {
-                ended.completeExceptionally(wrong);
-                return text;
-              });
+          .handle((response, failure) -> {
+            answered(text, response, failure);
+            return text;
+          })
+          .exceptionally(wrong -> {
+            ended.completeExceptionally(wrong);
+            return text;
+          });
     }
 
     private void answered(String text, HttpResponse<String> response, Throwable failure) {

@@ -197,12 +197,11 @@ public final class Mesh {
 
   private void forward(KeyedFlood item) {
     String source = MeshAddress.canonical(item.flood().source());
-    neighbours.forEach(
-        (key, neighbour) -> {
-          if (!source.equals(key) && !source.equals(neighbour.address.target().toString())) {
-            neighbour.offer(item);
-          }
-        });
+    neighbours.forEach((key, neighbour) -> {
+      if (!source.equals(key) && !source.equals(neighbour.address.target().toString())) {
+        neighbour.offer(item);
+      }
+    });
   }
 
   private void count(MeshCounter counter) {

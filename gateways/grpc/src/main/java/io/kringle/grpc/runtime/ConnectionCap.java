@@ -122,11 +122,10 @@ final class ConnectionCap extends ServerStreamTracer.Factory {
   private static void close(Channel channel) {
     channel
         .eventLoop()
-        .execute(
-            () -> {
-              channel.close();
-              channel.unsafe().close(channel.newPromise());
-            });
+        .execute(() -> {
+          channel.close();
+          channel.unsafe().close(channel.newPromise());
+        });
   }
 
   @Override

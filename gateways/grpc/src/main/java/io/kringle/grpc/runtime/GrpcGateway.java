@@ -190,16 +190,15 @@ final class GrpcGateway implements Frontend.Server {
   /** Refuses new calls, and gives the accepted floods time to reach the ring and the neighbours. */
   @Override
   public CompletionStage<Void> stop() {
-    loop.execute(
-        () -> {
-          if (!isStopping) {
-            isStopping = true;
-            stopByNanos = System.nanoTime() + STOP_TIMEOUT.toNanos();
-            service.close();
-            health.enterTerminalState();
-            server.shutdown();
-          }
-        });
+    loop.execute(() -> {
+      if (!isStopping) {
+        isStopping = true;
+        stopByNanos = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        service.close();
+        health.enterTerminalState();
+        server.shutdown();
+      }
+    });
     return stopped;
   }
 

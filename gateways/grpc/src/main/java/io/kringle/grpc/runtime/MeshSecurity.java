@@ -97,11 +97,10 @@ final class MeshSecurity {
 
   private boolean isAllowed(String host) {
     return settings.allowedNeighbours().stream()
-        .anyMatch(
-            rule ->
-                rule.contains("/")
-                    ? Ipv4Range.parse(rule).contains(host)
-                    : rule.equalsIgnoreCase(host));
+        .anyMatch(rule ->
+            rule.contains("/")
+                ? Ipv4Range.parse(rule).contains(host)
+                : rule.equalsIgnoreCase(host));
   }
 
   private static boolean resolvesTo(String host, InetAddress address) {

@@ -205,20 +205,19 @@ final class MeshService extends NodeGrpc.NodeImplBase implements ServerIntercept
   private static <T> void respond(StreamObserver<T> response, CompletionStage<T> result) {
     // Without a handler, a response to a caller that has given up would throw.
     ((ServerCallStreamObserver<T>) response).setOnCancelHandler(() -> {});
-    result.whenComplete(
-        (value, thrown) -> {
-          Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-          if (failure == null) {
-            response.onNext(value);
-            response.onCompleted();
-          } else if (failure instanceof StatusRuntimeException) {
-            response.onError(failure);
-          } else if (failure instanceof IllegalArgumentException) {
-            response.onError(error(Status.INVALID_ARGUMENT, failure.getMessage()));
-          } else {
-            response.onError(error(Status.UNAVAILABLE, "cannot check the caller now; retry later"));
-          }
-        });
+    result.whenComplete((value, thrown) -> {
+      Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+      if (failure == null) {
+        response.onNext(value);
+        response.onCompleted();
+      } else if (failure instanceof StatusRuntimeException) {
+        response.onError(failure);
+      } else if (failure instanceof IllegalArgumentException) {
+        response.onError(error(Status.INVALID_ARGUMENT, failure.getMessage()));
+      } else {
+        response.onError(error(Status.UNAVAILABLE, "cannot check the caller now; retry later"));
+      }
+    });
   }
 
   private static StatusRuntimeException error(Status status, @Nullable String reason) {

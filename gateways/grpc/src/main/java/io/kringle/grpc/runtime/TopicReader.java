@@ -42,17 +42,15 @@ final class TopicReader implements TopicHandler {
   void subscribe() {
     topics
         .describe(FloodMesh.TOPIC)
-        .thenCompose(
-            topic -> {
-              lastOld = topic.map(TopicStatus::lastSequence).orElse(0L);
-              return topics.subscribe(FloodMesh.TOPIC, this, OPTIONS);
-            })
-        .whenComplete(
-            (subscription, failure) -> {
-              if (failure != null) {
-                loop.after(RETRY_DELAY, this::subscribe);
-              }
-            });
+        .thenCompose(topic -> {
+          lastOld = topic.map(TopicStatus::lastSequence).orElse(0L);
+          return topics.subscribe(FloodMesh.TOPIC, this, OPTIONS);
+        })
+        .whenComplete((subscription, failure) -> {
+          if (failure != null) {
+            loop.after(RETRY_DELAY, this::subscribe);
+          }
+        });
   }
 
   @Override

@@ -119,17 +119,16 @@ final class VirtualMesh {
     }
 
     private void call(MeshAddress to, Consumer<Reply> done, Function<Peer, Reply> handler) {
-      soon(
-          () -> {
-            Peer peer = peers.get(to.key());
-            boolean arrives = !isSilent && peer != null && !peer.isSilent;
-            Reply reply = arrives ? handler.apply(peer) : Reply.UNREACHABLE;
-            if (arrives && random.nextDouble() >= loss) {
-              soon(() -> done.accept(reply));
-            } else {
-              after(Duration.ofSeconds(2), () -> done.accept(Reply.UNREACHABLE));
-            }
-          });
+      soon(() -> {
+        Peer peer = peers.get(to.key());
+        boolean arrives = !isSilent && peer != null && !peer.isSilent;
+        Reply reply = arrives ? handler.apply(peer) : Reply.UNREACHABLE;
+        if (arrives && random.nextDouble() >= loss) {
+          soon(() -> done.accept(reply));
+        } else {
+          after(Duration.ofSeconds(2), () -> done.accept(Reply.UNREACHABLE));
+        }
+      });
     }
 
     @Override
@@ -181,14 +180,13 @@ final class VirtualMesh {
 
     @Override
     public void publish(Flood flood, Consumer<Boolean> done) {
-      soon(
-          () -> {
-            boolean isStored = random.nextDouble() >= loss;
-            if (isStored) {
-              topic.publishOnce(flood);
-            }
-            soon(() -> done.accept(isStored && random.nextDouble() >= loss));
-          });
+      soon(() -> {
+        boolean isStored = random.nextDouble() >= loss;
+        if (isStored) {
+          topic.publishOnce(flood);
+        }
+        soon(() -> done.accept(isStored && random.nextDouble() >= loss));
+      });
     }
 
     @Override

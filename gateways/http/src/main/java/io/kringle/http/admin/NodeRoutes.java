@@ -111,10 +111,9 @@ public final class NodeRoutes implements RouteProvider {
             .statuses(200, 409, 413, 415)
             .accepts(RingJson.RecoveryRequest.class)
             .returns(ArcRecovery.class)
-            .to(
-                (request, arc) ->
-                    request.readJson(
-                        RingJson.RecoveryRequest.class, asked -> recover(request, arc, asked))),
+            .to((request, arc) ->
+                request.readJson(
+                    RingJson.RecoveryRequest.class, asked -> recover(request, arc, asked))),
         post(
                 "recoverAllArcs",
                 AdminPaths.RING_RECOVERY,
@@ -124,10 +123,9 @@ public final class NodeRoutes implements RouteProvider {
             .statuses(200, 413, 415)
             .accepts(RingJson.RecoveryRequest.class)
             .returns(RingJson.Recoveries.class)
-            .to(
-                request ->
-                    request.readJson(
-                        RingJson.RecoveryRequest.class, asked -> recoverAll(request, asked))),
+            .to(request ->
+                request.readJson(
+                    RingJson.RecoveryRequest.class, asked -> recoverAll(request, asked))),
         post(
                 "recoverGap",
                 AdminPaths.GAP_RECOVERY,
@@ -137,9 +135,8 @@ public final class NodeRoutes implements RouteProvider {
             .statuses(200, 409, 413, 415)
             .accepts(RingJson.GapRequest.class)
             .returns(GapRecovery.class)
-            .to(
-                request ->
-                    request.readJson(RingJson.GapRequest.class, gap -> recoverGap(request, gap))),
+            .to(request ->
+                request.readJson(RingJson.GapRequest.class, gap -> recoverGap(request, gap))),
         post(
                 "dismissLoss",
                 AdminPaths.DISMISS_LOSS,
@@ -279,11 +276,8 @@ public final class NodeRoutes implements RouteProvider {
     return request
         .node()
         .recover(arc, consent(asked))
-        .thenApply(
-            result ->
-                result.recovered() || !asked.acceptDataLoss()
-                    ? json(200, result)
-                    : rejection(result));
+        .thenApply(result ->
+            result.recovered() || !asked.acceptDataLoss() ? json(200, result) : rejection(result));
   }
 
   private static Response rejection(ArcRecovery result) {
@@ -300,11 +294,10 @@ public final class NodeRoutes implements RouteProvider {
     return request
         .node()
         .recoverGap(validated(() -> new IdRange(gap.from(), gap.to())), consent)
-        .thenApply(
-            result ->
-                result.recovered() || !gap.acceptDataLoss()
-                    ? json(200, result)
-                    : problem(409, String.join("; ", result.obstacles())));
+        .thenApply(result ->
+            result.recovered() || !gap.acceptDataLoss()
+                ? json(200, result)
+                : problem(409, String.join("; ", result.obstacles())));
   }
 
   private static CompletionStage<Response> metrics(Request request) {
@@ -327,17 +320,16 @@ public final class NodeRoutes implements RouteProvider {
     return request
         .node()
         .health()
-        .thenApply(
-            health ->
-                json(
-                    status.apply(health).equals(UNAVAILABLE) ? 503 : 200,
-                    new RingJson.Probe(
-                        status.apply(health),
-                        health.isLive(),
-                        health.isReady(),
-                        Optional.of(health.problems()).filter(isShown),
-                        Optional.of(health.risks()).filter(isShown),
-                        Optional.of(health.actions()).filter(isShown),
-                        Optional.of(health.warnings()).filter(isShown))));
+        .thenApply(health ->
+            json(
+                status.apply(health).equals(UNAVAILABLE) ? 503 : 200,
+                new RingJson.Probe(
+                    status.apply(health),
+                    health.isLive(),
+                    health.isReady(),
+                    Optional.of(health.problems()).filter(isShown),
+                    Optional.of(health.risks()).filter(isShown),
+                    Optional.of(health.actions()).filter(isShown),
+                    Optional.of(health.warnings()).filter(isShown))));
   }
 }

@@ -83,10 +83,8 @@ public final class TokenRoutes implements RouteProvider {
                 "lists the [URLs](#behind-a-proxy) of the members")
             .scope(Scope.HANDLER, Role.WRITE, Role.PUBLISH, Role.WORK, Role.MONITOR)
             .returns(RingJson.Gateways.class)
-            .to(
-                request ->
-                    Responses.ok(
-                        request.context().links().urls().thenApply(RingJson.Gateways::new))));
+            .to(request ->
+                Responses.ok(request.context().links().urls().thenApply(RingJson.Gateways::new))));
   }
 
   private static CompletionStage<Response> whoami(Request request) {
@@ -116,11 +114,10 @@ public final class TokenRoutes implements RouteProvider {
                   expiry(request.caller(), json.expires().map(TokenRoutes::ttl), now);
               return tokens(request).issue(grant(json, expires), now);
             })
-        .thenApply(
-            token ->
-                json(201, describe(token.issued(), Optional.of(token.text())))
-                    .header("Location", AdminPaths.TOKENS + "/" + token.issued().grant().id())
-                    .header("Cache-Control", "no-store"));
+        .thenApply(token ->
+            json(201, describe(token.issued(), Optional.of(token.text())))
+                .header("Location", AdminPaths.TOKENS + "/" + token.issued().grant().id())
+                .header("Cache-Control", "no-store"));
   }
 
   /** A token with prefixes of only one kind has no access to names of the other kind. */
@@ -211,9 +208,8 @@ public final class TokenRoutes implements RouteProvider {
     String hint = "; GET /v1/tokens lists all tokens";
     String id =
         Tokens.idOf(token)
-            .orElseThrow(
-                () ->
-                    new ProblemException(404, "this is neither a token nor the id of one" + hint));
+            .orElseThrow(() ->
+                new ProblemException(404, "this is neither a token nor the id of one" + hint));
     return noContentOr404(
         tokens(request).revoke(id),
         id.equals("local")

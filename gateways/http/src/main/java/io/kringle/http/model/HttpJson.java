@@ -105,11 +105,10 @@ public final class HttpJson {
         .addSerializer(Headers.class, writing(Headers::asMap))
         .addDeserializer(
             Headers.class,
-            reading(
-                in ->
-                    Headers.of(
-                        in.<Map<String, String>>readValueAs(
-                            new TypeReference<Map<String, String>>() {}))))
+            reading(in ->
+                Headers.of(
+                    in.<Map<String, String>>readValueAs(
+                        new TypeReference<Map<String, String>>() {}))))
         .addSerializer(byte[].class, writing(JsonBytes::of))
         .addDeserializer(byte[].class, reading(HttpJson::bytes));
   }

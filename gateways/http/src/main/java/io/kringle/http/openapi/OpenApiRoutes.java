@@ -41,10 +41,9 @@ public final class OpenApiRoutes implements RouteProvider {
                 "describes all routes in [OpenAPI](#openapi)")
             .scope(Scope.HANDLER, Role.WRITE, Role.PUBLISH, Role.WORK, Role.MONITOR)
             .returns(Body.json(Object.class), 200)
-            .to(
-                request ->
-                    request
-                        .after(Document.JSON)
-                        .thenApply(json -> Response.of(200, ContentType.JSON, json))));
+            .to(request ->
+                request
+                    .after(Document.JSON)
+                    .thenApply(json -> Response.of(200, ContentType.JSON, json))));
   }
 }

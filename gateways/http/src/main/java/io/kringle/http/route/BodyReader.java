@@ -63,10 +63,9 @@ public final class BodyReader {
     }
     budget
         .take(caller, bytes)
-        .ifPresent(
-            denial -> {
-              throw new ProblemException(503, denial);
-            });
+        .ifPresent(denial -> {
+          throw new ProblemException(503, denial);
+        });
     return Responses.catching(operation)
         .whenComplete((done, failure) -> budget.release(caller, bytes));
   }

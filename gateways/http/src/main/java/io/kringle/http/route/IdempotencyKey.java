@@ -55,16 +55,15 @@ public final class IdempotencyKey {
   /** Returns the key with the fingerprint of the request, whose body is given. */
   public static Optional<RequestKey> of(Request request, byte[] body) {
     return text(request)
-        .map(
-            key -> {
-              StringBuilder head =
-                  new StringBuilder()
-                      .append(request.http().method())
-                      .append(' ')
-                      .append(request.http().uri());
-              MEANINGFUL.forEach(
-                  name -> head.append('\n').append(request.http().headers().getAll(name)));
-              return RequestKey.of(key, head.toString(), body);
-            });
+        .map(key -> {
+          StringBuilder head =
+              new StringBuilder()
+                  .append(request.http().method())
+                  .append(' ')
+                  .append(request.http().uri());
+          MEANINGFUL.forEach(
+              name -> head.append('\n').append(request.http().headers().getAll(name)));
+          return RequestKey.of(key, head.toString(), body);
+        });
   }
 }

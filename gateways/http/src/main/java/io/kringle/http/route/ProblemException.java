@@ -105,13 +105,12 @@ public final class ProblemException extends RuntimeException {
    * Reports the failure {@code REFUSED} as 409, for operations that the current state can prevent.
    */
   public static <T> CompletionStage<T> conflicting(CompletionStage<T> stage) {
-    return stage.exceptionallyCompose(
-        thrown ->
-            CompletableFuture.failedFuture(
-                unwrap(thrown) instanceof KringleException failure
-                        && failure.kind() == KringleException.Kind.REFUSED
-                    ? new ProblemException(409, String.valueOf(failure.getMessage()))
-                    : thrown));
+    return stage.exceptionallyCompose(thrown ->
+        CompletableFuture.failedFuture(
+            unwrap(thrown) instanceof KringleException failure
+                    && failure.kind() == KringleException.Kind.REFUSED
+                ? new ProblemException(409, String.valueOf(failure.getMessage()))
+                : thrown));
   }
 
   public ProblemException header(String name, String value) {

@@ -66,11 +66,10 @@ public final class ReadWindow {
         admitted.isDone()
             ? Responses.catching(handler)
             : admitted.thenComposeAsync(release -> handler.get(), thread);
-    return result.whenComplete(
-        (response, failure) -> {
-          requests.release(caller, 1);
-          end(admitted.join());
-        });
+    return result.whenComplete((response, failure) -> {
+      requests.release(caller, 1);
+      end(admitted.join());
+    });
   }
 
   /** The result completes under the lock, so a handler that has waited runs asynchronously. */

@@ -91,9 +91,8 @@ public final class RequestJson {
   private static String path(JsonMappingException e) {
     String path =
         e.getPath().stream()
-            .map(
-                step ->
-                    step.getIndex() < 0 ? "." + step.getFieldName() : "[" + step.getIndex() + "]")
+            .map(step ->
+                step.getIndex() < 0 ? "." + step.getFieldName() : "[" + step.getIndex() + "]")
             .collect(Collectors.joining());
     return path.isEmpty() ? "the body" : path.substring(1);
   }

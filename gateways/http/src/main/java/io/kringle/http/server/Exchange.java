@@ -89,18 +89,17 @@ final class Exchange {
     Executor thread = channel.eventLoop();
     handler
         .handle(head, body, thread, from)
-        .whenComplete(
-            (produced, never) -> {
-              memory.chargeTo(body.permit().tokenId());
-              // Decided here, because responses could pile up on their way to the connection.
-              Response response =
-                  memory.hold(List.of(produced.body())) ? produced : tooMuchUnread(handler);
-              if (channel.eventLoop().inEventLoop()) {
-                respond(response);
-              } else {
-                thread.execute(() -> respond(response));
-              }
-            });
+        .whenComplete((produced, never) -> {
+          memory.chargeTo(body.permit().tokenId());
+          // Decided here, because responses could pile up on their way to the connection.
+          Response response =
+              memory.hold(List.of(produced.body())) ? produced : tooMuchUnread(handler);
+          if (channel.eventLoop().inEventLoop()) {
+            respond(response);
+          } else {
+            thread.execute(() -> respond(response));
+          }
+        });
   }
 
   private Response tooMuchUnread(RequestHandler handler) {

@@ -103,15 +103,14 @@ public final class HttpServer {
               }
             })
         .bind(at)
-        .addListener(
-            (ChannelFuture bound) -> {
-              if (bound.isSuccess()) {
-                server.listening.complete(bound.channel());
-              } else {
-                server.listening.completeExceptionally(bound.cause());
-                server.endThreads();
-              }
-            });
+        .addListener((ChannelFuture bound) -> {
+          if (bound.isSuccess()) {
+            server.listening.complete(bound.channel());
+          } else {
+            server.listening.completeExceptionally(bound.cause());
+            server.endThreads();
+          }
+        });
     return server.listening.thenApply(channel -> server);
   }
 

@@ -134,12 +134,11 @@ final class StreamWriter {
     written += chunk.readableBytes();
     channel
         .write(new DefaultHttpContent(chunk))
-        .addListener(
-            (Future<Void> write) -> {
-              if (write.isSuccess()) {
-                sent.forEach(Runnable::run);
-              }
-            });
+        .addListener((Future<Void> write) -> {
+          if (write.isSuccess()) {
+            sent.forEach(Runnable::run);
+          }
+        });
     return true;
   }
 

@@ -59,12 +59,11 @@ public final class DownloadStream implements ResponseStream {
   public static CompletionStage<ResponseStream> open(
       CompletionStage<InputStream> source, long length, Runnable release) {
     return source
-        .whenComplete(
-            (opened, failure) -> {
-              if (failure != null) {
-                release.run();
-              }
-            })
+        .whenComplete((opened, failure) -> {
+          if (failure != null) {
+            release.run();
+          }
+        })
         .thenCompose(opened -> new DownloadStream(opened, length, release).firstPart());
   }
 

@@ -66,11 +66,10 @@ public final class OpenStream {
 
   /** Returns the response, which holds the slot until it ends. */
   public Response respond(byte[] first, EventQueue events, StreamSlots.Slot slot) {
-    slot.onShutdown(
-        () -> {
-          assignee.retire(EndedJson.NODE_STOPS);
-          events.end(EndedJson.NODE_STOPS);
-        });
+    slot.onShutdown(() -> {
+      assignee.retire(EndedJson.NODE_STOPS);
+      events.end(EndedJson.NODE_STOPS);
+    });
     if (opening.query().flag(StreamRegistry.HEARTBEATS.name())) {
       awaitHeartbeat(events);
     }
@@ -94,16 +93,15 @@ public final class OpenStream {
 
   private void awaitHeartbeat(EventQueue events) {
     CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, opening.thread())
-        .execute(
-            () -> {
-              if (silentSeconds.incrementAndGet() > MAX_SILENT_SECONDS) {
-                events.end(SILENT);
-                // A frozen client may never read up to the end.
-                close();
-              } else if (!isClosed) {
-                awaitHeartbeat(events);
-              }
-            });
+        .execute(() -> {
+          if (silentSeconds.incrementAndGet() > MAX_SILENT_SECONDS) {
+            events.end(SILENT);
+            // A frozen client may never read up to the end.
+            close();
+          } else if (!isClosed) {
+            awaitHeartbeat(events);
+          }
+        });
   }
 
   /** A consumer stays, because retiring would take back the messages that it is handling. */

@@ -74,12 +74,11 @@ public final class StreamRegistry {
     return links
         .ask(id.group(1), request.encode())
         .thenApply(StreamRequest::decodeResponse)
-        .exceptionally(
-            thrown ->
-                ProblemException.unwrap(thrown) instanceof KringleException failure
-                        && failure.kind() == KringleException.Kind.NOT_FOUND
-                    ? unknown().response()
-                    : Responses.failure(thrown));
+        .exceptionally(thrown ->
+            ProblemException.unwrap(thrown) instanceof KringleException failure
+                    && failure.kind() == KringleException.Kind.NOT_FOUND
+                ? unknown().response()
+                : Responses.failure(thrown));
   }
 
   private Response handle(StreamRequest request) {

@@ -259,15 +259,14 @@ public final class WorkDispatcher {
       long begun = System.nanoTime();
       var unused =
           item.result()
-              .whenComplete(
-                  (result, failure) -> {
-                    if (inFlight(item.number()).isPresent()) {
-                      progress.cancelled(
-                          item.stallTimeout().minusNanos(System.nanoTime() - begun),
-                          item.stallTimeout());
-                    }
-                    over(item.number(), event);
-                  });
+              .whenComplete((result, failure) -> {
+                if (inFlight(item.number()).isPresent()) {
+                  progress.cancelled(
+                      item.stallTimeout().minusNanos(System.nanoTime() - begun),
+                      item.stallTimeout());
+                }
+                over(item.number(), event);
+              });
     }
 
     private void sent(Item item) {

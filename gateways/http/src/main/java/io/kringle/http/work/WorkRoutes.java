@@ -72,9 +72,8 @@ public final class WorkRoutes implements RouteProvider {
             .scope(Scope.HANDLER)
             .statuses(204, 404)
             .variables(integer("number"))
-            .to(
-                (request, stream, item) ->
-                    send(request, Action.HEARTBEAT, stream, item, new byte[0])),
+            .to((request, stream, item) ->
+                send(request, Action.HEARTBEAT, stream, item, new byte[0])),
         put("keepWorker", STREAM, WORK, "tells the node that a worker is [alive](#heartbeats)")
             .scope(Scope.HANDLER)
             .statuses(204, 404)
@@ -96,14 +95,13 @@ public final class WorkRoutes implements RouteProvider {
     return Responses.catching(
             () -> request.read(maxBytes, body -> send(request, action, stream, item, body)))
         .exceptionally(Responses::failure)
-        .thenCompose(
-            response ->
-                response.status() == 413
-                        && action == Action.REPORT
-                        && request.query().text("error").isEmpty()
-                    ? send(request, Action.REPORT_TOO_LARGE, stream, item, new byte[0])
-                        .handle((told, failure) -> response)
-                    : CompletableFuture.completedFuture(response));
+        .thenCompose(response ->
+            response.status() == 413
+                    && action == Action.REPORT
+                    && request.query().text("error").isEmpty()
+                ? send(request, Action.REPORT_TOO_LARGE, stream, item, new byte[0])
+                    .handle((told, failure) -> response)
+                : CompletableFuture.completedFuture(response));
   }
 
   private static CompletionStage<Response> send(

@@ -99,9 +99,8 @@ final class RequestTest {
   @ParameterizedTest
   @CsvSource({",, either", "A, QQ==, either", ", !, not valid Base64"})
   void ambiguousBytesAreRejected(String value, String base64, String problem) {
-    assertThatThrownBy(
-            () ->
-                RequestJson.bytes("item", Optional.ofNullable(value), Optional.ofNullable(base64)))
+    assertThatThrownBy(() ->
+            RequestJson.bytes("item", Optional.ofNullable(value), Optional.ofNullable(base64)))
         .hasMessageContaining(problem);
   }
 

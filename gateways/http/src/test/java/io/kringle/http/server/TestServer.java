@@ -82,17 +82,16 @@ final class TestServer implements RequestHandler, AutoCloseable {
     StringBuilder request = new StringBuilder(head.uri());
     return body.read(part -> request.append(part.toString(ISO_8859_1)))
         .thenRunAsync(() -> executed.add(request.toString()), thread)
-        .thenCompose(
-            done ->
-                head.uri().equals("/long")
-                    ? longResponse
-                    : head.uri().equals("/hang")
-                        ? new CompletableFuture<Response>()
-                        : CompletableFuture.completedFuture(
-                            Response.of(
-                                200,
-                                "text/plain",
-                                new byte[head.uri().equals("/large") ? RESPONSE_BYTES : 0])))
+        .thenCompose(done ->
+            head.uri().equals("/long")
+                ? longResponse
+                : head.uri().equals("/hang")
+                    ? new CompletableFuture<Response>()
+                    : CompletableFuture.completedFuture(
+                        Response.of(
+                            200,
+                            "text/plain",
+                            new byte[head.uri().equals("/large") ? RESPONSE_BYTES : 0])))
         .exceptionally(incomplete -> Response.of(400));
   }
 

@@ -72,12 +72,10 @@ final class WorkDispatcherTest {
     CompletableFuture<byte[]> waiting = ask();
     assertThat(work.retire(client)).isTrue();
     assertThat(List.of(waiting, ask()))
-        .allMatch(
-            each ->
-                each.handle(
-                        (answer, reason) ->
-                            reason instanceof UnfinishedException rest && !rest.hasStarted())
-                    .getNow(false));
+        .allMatch(each ->
+            each.handle((answer, reason) ->
+                    reason instanceof UnfinishedException rest && !rest.hasStarted())
+                .getNow(false));
     assertThat(read()).containsExactly("request 1");
     assertThat(events.isOver()).isFalse();
     assertThat(client.complete(1, new byte[0])).isTrue();

@@ -53,13 +53,12 @@ final class Failures {
   <T> KringleFuture<T> watch(KringleFuture<T> operation) {
     return operation
         .onLoop()
-        .whenComplete(
-            (result, thrown) -> {
-              Kind kind = thrown == null ? null : of(thrown).kind();
-              if (kind == Kind.UNAVAILABLE || kind == Kind.OUTCOME_UNKNOWN) {
-                outageEndNanos.set(System.nanoTime() + OUTAGE_MEMORY.toNanos());
-              }
-            });
+        .whenComplete((result, thrown) -> {
+          Kind kind = thrown == null ? null : of(thrown).kind();
+          if (kind == Kind.UNAVAILABLE || kind == Kind.OUTCOME_UNKNOWN) {
+            outageEndNanos.set(System.nanoTime() + OUTAGE_MEMORY.toNanos());
+          }
+        });
   }
 
   /** Waits for an operation that may safely go on in the background; briefly during an outage. */

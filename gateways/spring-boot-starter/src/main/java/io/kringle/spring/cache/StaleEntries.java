@@ -76,12 +76,11 @@ final class StaleEntries {
 
   private static CompletableFuture<?> onFailure(KringleFuture<?> attempt, Runnable again) {
     return attempt
-        .whenComplete(
-            (result, thrown) -> {
-              if (thrown != null && TRANSIENT.contains(Failures.of(thrown).kind())) {
-                again.run();
-              }
-            })
+        .whenComplete((result, thrown) -> {
+          if (thrown != null && TRANSIENT.contains(Failures.of(thrown).kind())) {
+            again.run();
+          }
+        })
         .toCompletableFuture();
   }
 

@@ -88,15 +88,14 @@ final class SessionRecords {
       live(value).ifPresent(session -> found.put(id, session));
       successor(value).ifPresent(next -> moved.put(id, next));
     }
-    moved.forEach(
-        (id, first) -> {
-          Optional<String> next = Optional.of(first);
-          while (next.isPresent() && visited.add(next.get())) {
-            Optional<byte[]> value = read(next.get());
-            live(value).ifPresent(session -> found.put(id, session));
-            next = successor(value);
-          }
-        });
+    moved.forEach((id, first) -> {
+      Optional<String> next = Optional.of(first);
+      while (next.isPresent() && visited.add(next.get())) {
+        Optional<byte[]> value = read(next.get());
+        live(value).ifPresent(session -> found.put(id, session));
+        next = successor(value);
+      }
+    });
     found.values().removeIf(session -> !session.principal().equals(principal));
     return found;
   }
@@ -148,16 +147,15 @@ final class SessionRecords {
     // it.
     write(id, change)
         .filter(StoredSession::needsIndexing)
-        .ifPresent(
-            saved -> {
-              Instant until = extendIndex(id, saved);
-              write(
-                  id,
-                  latest ->
-                      latest.principal().equals(saved.principal())
-                          ? latest.withIndexedUntil(until)
-                          : latest);
-            });
+        .ifPresent(saved -> {
+          Instant until = extendIndex(id, saved);
+          write(
+              id,
+              latest ->
+                  latest.principal().equals(saved.principal())
+                      ? latest.withIndexedUntil(until)
+                      : latest);
+        });
   }
 
   private Optional<StoredSession> write(String id, UnaryOperator<StoredSession> change) {

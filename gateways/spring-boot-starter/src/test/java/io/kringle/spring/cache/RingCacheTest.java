@@ -167,14 +167,13 @@ final class RingCacheTest {
   @Test
   void theMethodsExceptionAndInterruptReachItsCaller() {
     IOException thrown = new IOException();
-    assertThatThrownBy(
-            () ->
-                cache.get(
-                    "k",
-                    () -> {
-                      Thread.currentThread().interrupt();
-                      throw thrown;
-                    }))
+    assertThatThrownBy(() ->
+            cache.get(
+                "k",
+                () -> {
+                  Thread.currentThread().interrupt();
+                  throw thrown;
+                }))
         .isInstanceOf(ValueRetrievalException.class)
         .cause()
         .isSameAs(thrown);
@@ -201,11 +200,10 @@ final class RingCacheTest {
         cache.retrieve("x", () -> cache.retrieve("y", () -> cache.retrieve("x", () -> one)));
     Await.await()
         .pollInSameThread()
-        .until(
-            () -> {
-              ring.run(Duration.ofMillis(100));
-              return later.isDone();
-            });
+        .until(() -> {
+          ring.run(Duration.ofMillis(100));
+          return later.isDone();
+        });
     assertThatThrownBy(later::join).rootCause().hasMessageContaining("needs its own value");
   }
 

@@ -159,9 +159,8 @@ final class KringleSessionRepositoryTest {
       assertThat(records())
           .filteredOn(entry -> entry.key().contains("/user/"))
           .singleElement()
-          .satisfies(
-              entry ->
-                  assertThat(entry.timeToLive().orElseThrow()).isGreaterThan(Duration.ofDays(31)));
+          .satisfies(entry ->
+              assertThat(entry.timeToLive().orElseThrow()).isGreaterThan(Duration.ofDays(31)));
       sessions.deleteById(id);
       assertThat(records()).isEmpty();
     }

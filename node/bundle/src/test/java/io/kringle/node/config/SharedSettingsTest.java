@@ -25,16 +25,15 @@ final class SharedSettingsTest {
   /** Adds the settings whose comment, or that of an enclosing object, asks for the same value. */
   private static void collect(
       ConfigObject group, String path, boolean isAsked, List<String> found) {
-    group.forEach(
-        (key, value) -> {
-          String comment = String.join("", value.origin().comments());
-          boolean mustAgree = isAsked || MUST_AGREE.matcher(comment).find();
-          if (value instanceof ConfigObject inner) {
-            collect(inner, path + key + ".", mustAgree, found);
-          } else if (mustAgree) {
-            found.add(path + key);
-          }
-        });
+    group.forEach((key, value) -> {
+      String comment = String.join("", value.origin().comments());
+      boolean mustAgree = isAsked || MUST_AGREE.matcher(comment).find();
+      if (value instanceof ConfigObject inner) {
+        collect(inner, path + key + ".", mustAgree, found);
+      } else if (mustAgree) {
+        found.add(path + key);
+      }
+    });
   }
 
   private static RingHealth health(SimulatedRing<Kringle> ring) {

@@ -44,11 +44,9 @@ record BackupForgery(List<Content> pages) {
         boolean isLedger = row.value() instanceof LedgerHead || row.value() instanceof LedgerItems;
         boolean isForged = random.nextInt(isLedger ? ledgerRarity : rarity) == 0;
         (isForged ? forge(row, page, target, random) : Optional.of(row))
-            .ifPresent(
-                one ->
-                    forged.add(
-                        new Content(
-                            page.time(), page.wallClock(), page.version(), 0, List.of(one))));
+            .ifPresent(one ->
+                forged.add(
+                    new Content(page.time(), page.wallClock(), page.version(), 0, List.of(one))));
       }
     }
     return new BackupForgery(forged);
@@ -73,20 +71,18 @@ record BackupForgery(List<Content> pages) {
   BackupForgery withoutNewestItems() {
     return new BackupForgery(
         pages.stream()
-            .map(
-                page ->
-                    page.with(page.rows().stream().filter(row -> !isNewest(row, page)).toList()))
+            .map(page ->
+                page.with(page.rows().stream().filter(row -> !isNewest(row, page)).toList()))
             .toList());
   }
 
   private static boolean isNewest(Row row, Content page) {
     return row.value() instanceof LedgerItems items
         && page.rows().stream()
-            .anyMatch(
-                other ->
-                    other.value() instanceof LedgerHead head
-                        && head.last() == items.last()
-                        && other.id().equals(row.id()));
+            .anyMatch(other ->
+                other.value() instanceof LedgerHead head
+                    && head.last() == items.last()
+                    && other.id().equals(row.id()));
   }
 
   /** Drops a row, or gives it a forged value, a forged key, or the value of another row. */

@@ -215,10 +215,9 @@ final class Corpus {
     List<Field> wanted = Field.of(type);
     return pick(
         recent.stream()
-            .filter(
-                each ->
-                    Field.of(each.getClass()).stream()
-                        .anyMatch(field -> wanted.stream().anyMatch(field::matches)))
+            .filter(each ->
+                Field.of(each.getClass()).stream()
+                    .anyMatch(field -> wanted.stream().anyMatch(field::matches)))
             .toList());
   }
 }

@@ -90,12 +90,11 @@ final class HostileClient implements Inbound {
             .filter(needed -> needed.check(sender).isEmpty())
             .isPresent()
         && Corpus.body(message)
-            .map(
-                body ->
-                    depth < 2
-                        && Corpus.decode(body.array())
-                            .filter(inner -> isPermitted(client, inner, addressed, depth + 1))
-                            .isPresent())
+            .map(body ->
+                depth < 2
+                    && Corpus.decode(body.array())
+                        .filter(inner -> isPermitted(client, inner, addressed, depth + 1))
+                        .isPresent())
             .orElse(true);
   }
 
@@ -135,14 +134,9 @@ final class HostileClient implements Inbound {
     Optional<Message> decoded = Corpus.decode(forged);
     Bytes body =
         collection
-            .map(
-                id ->
-                    new CollectionRequest(
-                        id,
-                        Bytes.of(forged),
-                        random.nextBoolean(),
-                        commandId(),
-                        FairShare.ANONYMOUS))
+            .map(id ->
+                new CollectionRequest(
+                    id, Bytes.of(forged), random.nextBoolean(), commandId(), FairShare.ANONYMOUS))
             .map(request -> Bytes.of(Corpus.CODEC.get().encode(request)))
             .orElse(Bytes.of(forged));
     Kind kind = random.nextInt(8) > 0 ? Kind.DIRECT : Kind.ASK;

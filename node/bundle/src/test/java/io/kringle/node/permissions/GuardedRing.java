@@ -217,11 +217,10 @@ final class GuardedRing implements AutoCloseable {
     Result<Message> ask(Id collection, Message request) {
       return ask(new CollectionRequest(
               collection, encode(request), true, Optional.empty(), FairShare.ANONYMOUS))
-          .then(
-              reply ->
-                  reply instanceof CollectionMessage.CollectionRejected rejected
-                      ? Result.failed(rejected.kind(), rejected.reason())
-                      : Result.ok(decode(((CollectionMessage.CollectionReply) reply).answer())));
+          .then(reply ->
+              reply instanceof CollectionMessage.CollectionRejected rejected
+                  ? Result.failed(rejected.kind(), rejected.reason())
+                  : Result.ok(decode(((CollectionMessage.CollectionReply) reply).answer())));
     }
 
     @Override

@@ -92,14 +92,12 @@ record NamedOperations(Operations table) {
         at -> {
           KringleTopics member = at.member().topics();
           return closed(member.join(at.name(), "g", message -> {}, GroupOptions.DEFAULT))
-              .thenCompose(
-                  joined ->
-                      member.subscribe(
-                          at.name(), new Acceptor(), SubscribeOptions.DEFAULT.durable("d")))
-              .thenCompose(
-                  open ->
-                      run.apply(at.client().topics(), at.name())
-                          .whenComplete((value, failure) -> open.close()));
+              .thenCompose(joined ->
+                  member.subscribe(
+                      at.name(), new Acceptor(), SubscribeOptions.DEFAULT.durable("d")))
+              .thenCompose(open ->
+                  run.apply(at.client().topics(), at.name())
+                      .whenComplete((value, failure) -> open.close()));
         },
         roles);
   }
@@ -359,10 +357,9 @@ record NamedOperations(Operations table) {
     return node.sagas()
         .define(at.name(), String.class)
         .step("first", (input, saga) -> {})
-        .compensate(
-            (input, saga) -> {
-              throw new NonRetryableException("as planned");
-            })
+        .compensate((input, saga) -> {
+          throw new NonRetryableException("as planned");
+        })
         .step(
             "second",
             (input, saga) -> {

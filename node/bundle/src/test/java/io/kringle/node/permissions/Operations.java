@@ -298,14 +298,12 @@ final class Operations {
 
   /** Fails with the first failure of a batch. */
   private static <T> CompletionStage<?> each(CompletionStage<List<KeyResult<T>>> batch) {
-    return batch.thenAccept(
-        results ->
-            results.stream()
-                .flatMap(result -> result.failure().stream())
-                .findFirst()
-                .ifPresent(
-                    failure -> {
-                      throw failure;
-                    }));
+    return batch.thenAccept(results ->
+        results.stream()
+            .flatMap(result -> result.failure().stream())
+            .findFirst()
+            .ifPresent(failure -> {
+              throw failure;
+            }));
   }
 }

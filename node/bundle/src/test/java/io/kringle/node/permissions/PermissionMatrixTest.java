@@ -105,14 +105,12 @@ class PermissionMatrixTest {
   private static void run(Operation operation) {
     ring.denials.clear();
     List<Run> runs = new ArrayList<>();
-    CLIENTS.forEach(
-        (grant, client) -> {
-          String name = OWN + names++ + "-";
-          Operation.Caller caller =
-              new Operation.Caller(COVERAGE.watch(client), ring.member(), name);
-          runs.add(
-              new Run(operation, grant, name, operation.run().apply(caller).toCompletableFuture()));
-        });
+    CLIENTS.forEach((grant, client) -> {
+      String name = OWN + names++ + "-";
+      Operation.Caller caller = new Operation.Caller(COVERAGE.watch(client), ring.member(), name);
+      runs.add(
+          new Run(operation, grant, name, operation.run().apply(caller).toCompletableFuture()));
+    });
     Duration end = ring.ring.now().plus(AT_ONCE);
     ring.ring.await(
         () ->
@@ -185,11 +183,10 @@ class PermissionMatrixTest {
     Set<Class<?>> sent =
         ring.sent.stream().map(each -> each.message().getClass()).collect(Collectors.toSet());
     assertThat(SCHEMA.types().values())
-        .filteredOn(
-            type ->
-                SCHEMA.isAllowedFromClients(type)
-                    && !SCHEMA.isAllowedFromAllClients(type)
-                    && !sent.contains(type))
+        .filteredOn(type ->
+            SCHEMA.isAllowedFromClients(type)
+                && !SCHEMA.isAllowedFromAllClients(type)
+                && !sent.contains(type))
         .map(Class::getSimpleName)
         .isSubsetOf(NOT_SENT_IN_THE_MATRIX.split("\\s+"));
   }
@@ -203,12 +200,10 @@ class PermissionMatrixTest {
     Map<String, Sent> requests = new TreeMap<>();
     ring.sent.stream()
         .filter(each -> each.collection().isPresent() && isAccepted(each, admin, each.collection()))
-        .forEach(
-            each ->
-                requests.put(
-                    each.message().getClass().getName()
-                        + CollectionKind.of(each.collection().get()),
-                    each));
+        .forEach(each ->
+            requests.put(
+                each.message().getClass().getName() + CollectionKind.of(each.collection().get()),
+                each));
     assertThat(requests).hasSizeGreaterThan(40);
     for (Sent request : requests.values()) {
       Id honest = request.collection().orElseThrow();

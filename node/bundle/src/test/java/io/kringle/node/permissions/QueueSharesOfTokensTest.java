@@ -129,15 +129,14 @@ final class QueueSharesOfTokensTest {
     guarded.get(guarded.ring.joined(guarded.ring.add()));
     guarded.run(Duration.ofSeconds(5));
     List<String> tokens = new ArrayList<>();
-    guarded.watch(
-        (now, from, to, message) -> {
-          Message body = message instanceof Hop hop ? guarded.decode(hop.body()) : message;
-          if (!from.isClient() && body instanceof RingWideMessage.BroadcastRequest request) {
-            tokens.add(request.token());
-          } else if (!from.isClient() && body instanceof RingWideMessage.Flood flood) {
-            tokens.add(flood.token());
-          }
-        });
+    guarded.watch((now, from, to, message) -> {
+      Message body = message instanceof Hop hop ? guarded.decode(hop.body()) : message;
+      if (!from.isClient() && body instanceof RingWideMessage.BroadcastRequest request) {
+        tokens.add(request.token());
+      } else if (!from.isClient() && body instanceof RingWideMessage.Flood flood) {
+        tokens.add(flood.token());
+      }
+    });
     Id id = greedy.self.id();
 
     greedy.ask(

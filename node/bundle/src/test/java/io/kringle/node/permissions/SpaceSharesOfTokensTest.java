@@ -56,15 +56,13 @@ final class SpaceSharesOfTokensTest {
                 .writeAll(
                     List.of(
                         StoreWrite.put(name, new byte[VALUE.length()]), StoreWrite.delete("other")))
-                .thenAccept(
-                    results ->
-                        results
-                            .get(0)
-                            .failure()
-                            .ifPresent(
-                                failure -> {
-                                  throw failure;
-                                }))),
+                .thenAccept(results ->
+                    results
+                        .get(0)
+                        .failure()
+                        .ifPresent(failure -> {
+                          throw failure;
+                        }))),
     TRANSACTIONS(
         "kv",
         (node, name) ->

@@ -120,22 +120,20 @@ final class ThreadProbe {
       return view(result);
     }
     if (!isOnLoop.getAsBoolean() && !future.toCompletableFuture().isDone()) {
-      future.whenComplete(
-          (value, failure) -> {
-            completed.add(name);
-            check("a callback of " + name);
-          });
+      future.whenComplete((value, failure) -> {
+        completed.add(name);
+        check("a callback of " + name);
+      });
       var unused =
           CompletableFuture.allOf(future.toCompletableFuture())
               .whenComplete((value, failure) -> check("allOf of " + name));
       future
           .onLoop()
-          .whenComplete(
-              (value, failure) -> {
-                if (!isOnLoop.getAsBoolean()) {
-                  indirect.add(name);
-                }
-              });
+          .whenComplete((value, failure) -> {
+            if (!isOnLoop.getAsBoolean()) {
+              indirect.add(name);
+            }
+          });
     }
     return future.onLoop().thenApply(this::view);
   }
@@ -159,9 +157,8 @@ final class ThreadProbe {
   /** Returns the methods of the API that return a future. */
   static List<String> methodsWithFutures() {
     return methods()
-        .filter(
-            method ->
-                classesIn(method.getGenericReturnType()).anyMatch(KringleFuture.class::equals))
+        .filter(method ->
+            classesIn(method.getGenericReturnType()).anyMatch(KringleFuture.class::equals))
         .map(ThreadProbe::name)
         .distinct()
         .toList();

@@ -148,10 +148,8 @@ final class TokenSharesTest {
     GatewayCallers gateway = node.feature(GatewayCallers.class);
 
     String rejection =
-        untilRejected(
-            name ->
-                gateway.run(
-                    GREEDY, flood.routes + "/" + name, () -> flood.store.apply(node, name)));
+        untilRejected(name ->
+            gateway.run(GREEDY, flood.routes + "/" + name, () -> flood.store.apply(node, name)));
 
     assertOthersHaveRoom();
     assertThat(rejection).contains("'greedy' (greedy-id) has had its share");

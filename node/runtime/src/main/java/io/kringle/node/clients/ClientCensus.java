@@ -54,17 +54,16 @@ final class ClientCensus {
   }
 
   private void ask(Id member, Optional<Id> after) {
-    queries.submit(
-        release ->
-            routing.ask(
-                member,
-                new ListClients(after),
-                TIMEOUT,
-                reply -> {
-                  answered(member, reply);
-                  release.run();
-                  finishIfIdle();
-                }));
+    queries.submit(release ->
+        routing.ask(
+            member,
+            new ListClients(after),
+            TIMEOUT,
+            reply -> {
+              answered(member, reply);
+              release.run();
+              finishIfIdle();
+            }));
   }
 
   private void finishIfIdle() {

@@ -96,13 +96,12 @@ final class ClientReporter {
   private void withdraw(boolean hasOperations) {
     member
         .filter(former -> !ring.isFailed(former.id()))
-        .ifPresent(
-            former ->
-                routing.ask(
-                    former,
-                    new ClientReport(profile, take(hasOperations), true),
-                    TIMEOUT,
-                    result -> {}));
+        .ifPresent(former ->
+            routing.ask(
+                former,
+                new ClientReport(profile, take(hasOperations), true),
+                TIMEOUT,
+                result -> {}));
     member = Optional.empty();
     isAccepted = false;
   }

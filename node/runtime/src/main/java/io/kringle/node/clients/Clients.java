@@ -102,10 +102,9 @@ public final class Clients {
       table.put(context.identities().verify(from.id(), report.profile()));
     }
     Grant grant = context.world().links().grant(from);
-    timers.ifPresent(
-        operations ->
-            operations.addReported(
-                report.operations().stream().filter(count -> isPermitted(grant, count)).toList()));
+    timers.ifPresent(operations ->
+        operations.addReported(
+            report.operations().stream().filter(count -> isPermitted(grant, count)).toList()));
     if (!report.operations().isEmpty()) {
       recordSoon();
     }

@@ -54,11 +54,10 @@ public final class Artifacts {
         .filter(group -> isBelow.test(group.path()))
         .filter(group -> !SettingsReader.REFERENCE.hasPath(group.path()))
         .findFirst()
-        .map(
-            group ->
-                new MissingArtifactException(
-                    given + " belongs to a module that is not on the class path",
-                    add(group.artifact()) + ", or remove the setting"));
+        .map(group ->
+            new MissingArtifactException(
+                given + " belongs to a module that is not on the class path",
+                add(group.artifact()) + ", or remove the setting"));
   }
 
   private static String add(String artifact) {

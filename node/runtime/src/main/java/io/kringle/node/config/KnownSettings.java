@@ -37,16 +37,15 @@ final class KnownSettings {
   }
 
   private void collect(String prefix, ConfigObject object) {
-    object.forEach(
-        (key, value) -> {
-          String name = prefix + ConfigUtil.joinPath(key);
-          if (value instanceof ConfigObject nested) {
-            objects.add(name);
-            collect(name + ".", nested);
-          } else {
-            leaves.put(name, value);
-          }
-        });
+    object.forEach((key, value) -> {
+      String name = prefix + ConfigUtil.joinPath(key);
+      if (value instanceof ConfigObject nested) {
+        objects.add(name);
+        collect(name + ".", nested);
+      } else {
+        leaves.put(name, value);
+      }
+    });
   }
 
   Config defaults() {

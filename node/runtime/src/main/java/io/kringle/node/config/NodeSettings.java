@@ -172,10 +172,9 @@ public final class NodeSettings {
       }
       Suggestions.to(setting, known.names())
           .map(SettingsEnvironment::variable)
-          .map(
-              variable ->
-                  "Ignoring system property %s; did you mean the environment variable %s?"
-                      .formatted(name, variable))
+          .map(variable ->
+              "Ignoring system property %s; did you mean the environment variable %s?"
+                  .formatted(name, variable))
           .ifPresent(warnings::add);
     }
     return warnings;

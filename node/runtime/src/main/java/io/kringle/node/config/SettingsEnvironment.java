@@ -87,10 +87,9 @@ final class SettingsEnvironment {
 
   private static Optional<String> misspelling(String variable, List<String> names) {
     return intended(variable.substring(PREFIX.length()), names)
-        .map(
-            name ->
-                "Ignoring unknown environment variable %s; did you mean %s?"
-                    .formatted(variable, PREFIX + name));
+        .map(name ->
+            "Ignoring unknown environment variable %s; did you mean %s?"
+                .formatted(variable, PREFIX + name));
   }
 
   /** Finds the setting for a misspelling, or for a name with a suffix such as DATA_DIR. */

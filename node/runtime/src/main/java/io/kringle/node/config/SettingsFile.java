@@ -139,18 +139,17 @@ final class SettingsFile {
 
   private static void refuseMisplaced(Config all, KnownSettings known) {
     new TreeMap<>(all.root().withoutKey(KnownSettings.ROOT))
-        .forEach(
-            (key, value) -> {
-              String place = key + " in " + KnownSettings.where(value);
-              if (known.contains(key)) {
-                throw new IllegalArgumentException(
-                    "the setting " + place + " is outside kringle { … }, where it has no effect");
-              }
-              if (value instanceof ConfigObject
-                  && Suggestions.to(key, List.of(KnownSettings.ROOT)).isPresent()) {
-                throw new IllegalArgumentException(
-                    "unknown object " + place + "; did you mean " + KnownSettings.ROOT + "?");
-              }
-            });
+        .forEach((key, value) -> {
+          String place = key + " in " + KnownSettings.where(value);
+          if (known.contains(key)) {
+            throw new IllegalArgumentException(
+                "the setting " + place + " is outside kringle { … }, where it has no effect");
+          }
+          if (value instanceof ConfigObject
+              && Suggestions.to(key, List.of(KnownSettings.ROOT)).isPresent()) {
+            throw new IllegalArgumentException(
+                "unknown object " + place + "; did you mean " + KnownSettings.ROOT + "?");
+          }
+        });
   }
 }

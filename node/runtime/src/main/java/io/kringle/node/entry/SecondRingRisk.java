@@ -55,10 +55,9 @@ public final class SecondRingRisk implements RingListener {
   private Optional<String> warning() {
     return cause
         .filter(any -> hasPeer)
-        .map(
-            setting ->
-                ("this node has %s and no data directory, so if it restarts while it is cut off,"
-                        + " it founds a second ring, whose writes are lost: %s")
-                    .formatted(setting, REMEDY));
+        .map(setting ->
+            ("this node has %s and no data directory, so if it restarts while it is cut off,"
+                    + " it founds a second ring, whose writes are lost: %s")
+                .formatted(setting, REMEDY));
   }
 }

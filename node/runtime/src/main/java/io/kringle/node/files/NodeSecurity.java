@@ -150,10 +150,9 @@ public final class NodeSecurity {
     String way =
         config
             .data()
-            .map(
-                path ->
-                    "save as %s the output of 'kringle ring-key admit --node %s'"
-                        .formatted(CredentialFiles.admission(path), files.ownKey().publicText()))
+            .map(path ->
+                "save as %s the output of 'kringle ring-key admit --node %s'"
+                    .formatted(CredentialFiles.admission(path), files.ownKey().publicText()))
             .orElse(
                 "start it with a data directory (--data) and issue it a certificate with"
                     + " 'kringle ring-key admit'");
@@ -323,11 +322,10 @@ public final class NodeSecurity {
     WARNED_AT_DAYS.stream()
         .filter(threshold -> warning.isPresent() && days <= threshold && threshold < warnedAt)
         .findFirst()
-        .ifPresent(
-            threshold -> {
-              warnedAt = threshold;
-              LOG.warn("{}", warning.orElseThrow());
-            });
+        .ifPresent(threshold -> {
+          warnedAt = threshold;
+          LOG.warn("{}", warning.orElseThrow());
+        });
     if (warning.isEmpty()) {
       warnedAt = Long.MAX_VALUE;
     }

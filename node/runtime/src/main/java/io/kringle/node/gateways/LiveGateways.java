@@ -72,12 +72,11 @@ final class LiveGateways implements GatewayLinks, FeatureRuntime {
   public CompletionStage<List<String>> urls() {
     return context
         .listResources(Role.MONITOR, Grant.ALL, LIST_TIMEOUT)
-        .thenApply(
-            ring ->
-                ring.reports().stream()
-                    .flatMap(member -> member.resources(GatewaysLayer.URL).stream())
-                    .sorted()
-                    .toList());
+        .thenApply(ring ->
+            ring.reports().stream()
+                .flatMap(member -> member.resources(GatewaysLayer.URL).stream())
+                .sorted()
+                .toList());
   }
 
   @Override

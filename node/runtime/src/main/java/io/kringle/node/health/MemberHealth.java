@@ -96,9 +96,8 @@ public final class MemberHealth extends HealthCheck implements RingListener {
     if (!hasSettled && !report.hasProblems()) {
       layers
           .ask(Layer::pendingStart)
-          .forEach(
-              what ->
-                  report.problem(Finding.NODE_STARTING, "the node does not yet hold its " + what));
+          .forEach(what ->
+              report.problem(Finding.NODE_STARTING, "the node does not yet hold its " + what));
     }
     hasSettled |= !report.hasProblems();
   }

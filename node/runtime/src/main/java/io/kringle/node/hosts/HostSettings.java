@@ -13,12 +13,11 @@ import java.util.Optional;
 public record HostSettings(Optional<String> applicationVersion) {
   /** Checks that the version has the form of a name. */
   public HostSettings {
-    applicationVersion.ifPresent(
-        text ->
-            SettingRules.require(
-                MemberSettings.isWord(text),
-                "application-version",
-                "must have 1 to 64 letters, digits or . _ = : -",
-                Names.abbreviate(text)));
+    applicationVersion.ifPresent(text ->
+        SettingRules.require(
+            MemberSettings.isWord(text),
+            "application-version",
+            "must have 1 to 64 letters, digits or . _ = : -",
+            Names.abbreviate(text)));
   }
 }

@@ -50,9 +50,8 @@ public final class HostsFeature implements Feature {
     @Override
     public CompletionStage<Void> drain() {
       return calls
-          .<Boolean>cleanUp(
-              (stack, done) ->
-                  stack.layer(HostsLayer.class).local.drain(() -> done.accept(Result.ok(true))))
+          .<Boolean>cleanUp((stack, done) ->
+              stack.layer(HostsLayer.class).local.drain(() -> done.accept(Result.ok(true))))
           .onLoop()
           .handle((drained, failure) -> null);
     }

@@ -160,11 +160,10 @@ final class HostsLayer implements Hosts, RingListener {
                     .map(name -> stalled("this node", name)),
                 sessions
                     .avoidedClients()
-                    .map(
-                        host ->
-                            stalled(
-                                node.identities().describe(host.peer().id(), Optional.empty()),
-                                host.offer.name())))
+                    .map(host ->
+                        stalled(
+                            node.identities().describe(host.peer().id(), Optional.empty()),
+                            host.offer.name())))
             .toList());
   }
 
@@ -195,18 +194,16 @@ final class HostsLayer implements Hosts, RingListener {
     registry
         .entries()
         .filter(entry -> entry.host().isClient())
-        .forEach(
-            entry ->
-                names
-                    .computeIfAbsent(entry.name(), first -> new ArrayList<>())
-                    .add(HostReports.describe(entry.host(), entry.profile())));
+        .forEach(entry ->
+            names
+                .computeIfAbsent(entry.name(), first -> new ArrayList<>())
+                .add(HostReports.describe(entry.host(), entry.profile())));
     List<HostedName> visible = new ArrayList<>();
-    names.forEach(
-        (name, hosts) -> {
-          if (isVisible.test(name.text())) {
-            visible.add(new HostedName(name.kind(), name.text(), hosts.size(), hosts));
-          }
-        });
+    names.forEach((name, hosts) -> {
+      if (isVisible.test(name.text())) {
+        visible.add(new HostedName(name.kind(), name.text(), hosts.size(), hosts));
+      }
+    });
     return visible.isEmpty()
         ? Collections.emptyMap()
         : Collections.singletonMap(HostReports.KIND, HostReports.write(visible));

@@ -81,9 +81,8 @@ final class LocalHost {
   private Map<Name, Offer> offers() {
     List<Offer> all = new ArrayList<>();
     excess = 0;
-    kinds.forEach(
-        (kind, served) ->
-            served.offers().get().forEach((text, options) -> add(all, kind, text, options)));
+    kinds.forEach((kind, served) ->
+        served.offers().get().forEach((text, options) -> add(all, kind, text, options)));
     excess += Math.max(0, all.size() - HostMessage.MAX_NAMES);
     Map<Name, Offer> offers = new LinkedHashMap<>();
     all.stream()
@@ -218,12 +217,10 @@ final class LocalHost {
 
   void health(HealthReport report) {
     List<String> refusals = new ArrayList<>();
-    names.forEach(
-        (name, registration) ->
-            registration
-                .refusal()
-                .ifPresent(
-                    reason -> refusals.add("this node cannot host " + name + ": " + reason)));
+    names.forEach((name, registration) ->
+        registration
+            .refusal()
+            .ifPresent(reason -> refusals.add("this node cannot host " + name + ": " + reason)));
     if (excess > 0) {
       refusals.add(
           "this node offers %d of its names to no other node: it can host %d, each of 1 to %d bytes"

@@ -118,11 +118,10 @@ final class GracefulStop {
       // Erasing takes time for each file, and nothing depends on it, so it must not fail the stop.
       Timer late =
           world.after(Duration.ofNanos(Math.max(0, deadline - world.now())), () -> finish(result));
-      layers.erase(
-          () -> {
-            late.cancel();
-            finish(result);
-          });
+      layers.erase(() -> {
+        late.cancel();
+        finish(result);
+      });
     } else {
       finish(result);
     }

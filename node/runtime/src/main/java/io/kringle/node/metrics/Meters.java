@@ -75,9 +75,8 @@ public final class Meters {
       measure
           .get()
           .thenAcceptAsync(this::update, thread)
-          .whenComplete(
-              (updated, failure) ->
-                  clock.after(EXPORT_INTERVAL, () -> keepCurrent(measure, clock, thread)));
+          .whenComplete((updated, failure) ->
+              clock.after(EXPORT_INTERVAL, () -> keepCurrent(measure, clock, thread)));
     }
   }
 

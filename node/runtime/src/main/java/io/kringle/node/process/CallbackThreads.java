@@ -42,9 +42,8 @@ final class CallbackThreads implements Completer {
         application
             .<Completer>map(
                 given -> new ExecutorCompleter(given, threads, StopTimers::after, System::nanoTime))
-            .orElseGet(
-                () ->
-                    pooled(new HandlerPool(MAX_CONCURRENCY, threads, StopTimers::after, failures)));
+            .orElseGet(() ->
+                pooled(new HandlerPool(MAX_CONCURRENCY, threads, StopTimers::after, failures)));
   }
 
   /** Returns a completer that keeps to the pool's default concurrency. */

@@ -64,19 +64,18 @@ public final class EventLine {
     StringBuilder quoted = new StringBuilder("\"");
     shown
         .codePoints()
-        .forEach(
-            point -> {
-              if (point == '"' || point == '\\') {
-                quoted.append('\\').appendCodePoint(point);
-              } else if (Character.isISOControl(point)
-                  || Character.getType(point) == Character.LINE_SEPARATOR
-                  || Character.getType(point) == Character.PARAGRAPH_SEPARATOR
-                  || Character.getType(point) == Character.SURROGATE) {
-                quoted.append(String.format(Locale.ROOT, "\\u%04x", point));
-              } else {
-                quoted.appendCodePoint(point);
-              }
-            });
+        .forEach(point -> {
+          if (point == '"' || point == '\\') {
+            quoted.append('\\').appendCodePoint(point);
+          } else if (Character.isISOControl(point)
+              || Character.getType(point) == Character.LINE_SEPARATOR
+              || Character.getType(point) == Character.PARAGRAPH_SEPARATOR
+              || Character.getType(point) == Character.SURROGATE) {
+            quoted.append(String.format(Locale.ROOT, "\\u%04x", point));
+          } else {
+            quoted.appendCodePoint(point);
+          }
+        });
     return quoted.append('"').toString();
   }
 }

@@ -117,18 +117,17 @@ final class HandlerPool implements Handlers {
         .copy()
         .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
         .handle((calm, late) -> late == null)
-        .thenCompose(
-            calm -> {
-              if (calm) {
-                return quiet;
-              }
-              LOG.warn(
-                  "interrupting {} application handlers that are still running after {}",
-                  workers.count(),
-                  DurationText.of(timeout));
-              interrupt();
-              return quiet.completeOnTimeout(null, AFTER_INTERRUPT.toNanos(), TimeUnit.NANOSECONDS);
-            });
+        .thenCompose(calm -> {
+          if (calm) {
+            return quiet;
+          }
+          LOG.warn(
+              "interrupting {} application handlers that are still running after {}",
+              workers.count(),
+              DurationText.of(timeout));
+          interrupt();
+          return quiet.completeOnTimeout(null, AFTER_INTERRUPT.toNanos(), TimeUnit.NANOSECONDS);
+        });
   }
 
   private void ignoreExiting() {

@@ -39,12 +39,11 @@ record NodeActor(
       EventLoopWatchdog watch,
       BooleanSupplier over,
       Consumer<Throwable> broken) {
-    return Behaviors.setup(
-        context -> {
-          ActorWorld itsWorld = world.apply(context.getSelf());
-          NodeActor actor = new NodeActor(itsWorld, assemble.apply(itsWorld), watch, over, broken);
-          return Behaviors.receiveMessage(actor::onCommand);
-        });
+    return Behaviors.setup(context -> {
+      ActorWorld itsWorld = world.apply(context.getSelf());
+      NodeActor actor = new NodeActor(itsWorld, assemble.apply(itsWorld), watch, over, broken);
+      return Behaviors.receiveMessage(actor::onCommand);
+    });
   }
 
   // Justification for catching everything: no invariant can be trusted after a throw, whatever was

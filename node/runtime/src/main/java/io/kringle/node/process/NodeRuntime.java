@@ -111,14 +111,13 @@ final class NodeRuntime {
     system.terminate();
     return system
         .getWhenTerminated()
-        .thenCompose(
-            done -> {
-              LoopExecutor.withdraw(name);
-              CompletableFuture<Void> ended = new CompletableFuture<>();
-              group
-                  .shutdownGracefully(0, 1, TimeUnit.SECONDS)
-                  .addListener(ignored -> ended.complete(null));
-              return ended;
-            });
+        .thenCompose(done -> {
+          LoopExecutor.withdraw(name);
+          CompletableFuture<Void> ended = new CompletableFuture<>();
+          group
+              .shutdownGracefully(0, 1, TimeUnit.SECONDS)
+              .addListener(ignored -> ended.complete(null));
+          return ended;
+        });
   }
 }

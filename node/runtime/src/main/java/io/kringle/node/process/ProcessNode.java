@@ -169,16 +169,14 @@ final class ProcessNode implements NodeInstance {
 
   /** Ends a client whose token a member has rejected, unless its file holds another by now. */
   private void tokenRejected(String token, String reason) {
-    disk.execute(
-        () -> {
-          refreshSecurity();
-          if (security.token().equals(Optional.of(token))) {
-            String remedy = "; create another with 'kringle token create', and restart the client";
-            ending.complete(
-                new Ending(
-                    Cause.REJECTED, "the ring has rejected this client: " + reason + remedy));
-          }
-        });
+    disk.execute(() -> {
+      refreshSecurity();
+      if (security.token().equals(Optional.of(token))) {
+        String remedy = "; create another with 'kringle token create', and restart the client";
+        ending.complete(
+            new Ending(Cause.REJECTED, "the ring has rejected this client: " + reason + remedy));
+      }
+    });
   }
 
   /** Sends an operator's new revocations to the ring, and ends this node if it is revoked. */
@@ -284,14 +282,13 @@ final class ProcessNode implements NodeInstance {
   }
 
   private void savePeers() {
-    peersFile.ifPresent(
-        file -> {
-          if (remembered.version() != savedPeers || file.takeFailure()) {
-            savedPeers = remembered.version();
-            List<RememberedPeers.Remembered> snapshot = remembered.snapshot();
-            disk.execute(() -> file.save(snapshot));
-          }
-        });
+    peersFile.ifPresent(file -> {
+      if (remembered.version() != savedPeers || file.takeFailure()) {
+        savedPeers = remembered.version();
+        List<RememberedPeers.Remembered> snapshot = remembered.snapshot();
+        disk.execute(() -> file.save(snapshot));
+      }
+    });
   }
 
   Optional<Reachability.CutOff> cutOff() {
@@ -327,23 +324,21 @@ final class ProcessNode implements NodeInstance {
     entry.resumed().ifPresent(any -> checkPreviousAddress());
     CompletableFuture<Id> answer = new CompletableFuture<>();
     var unusedEnd =
-        ending.thenAccept(
-            end -> {
-              if (end.cause() == Cause.REJECTED) {
-                answer.completeExceptionally(ApiFailures.cannotStart(end.reason()));
-              }
-            });
-    CompletableFuture<Id> started = answer.thenApplyAsync(this::remember, disk).copy();
-    call(
-        target -> {
-          RingEntry.onStartWithoutRing(
-              target,
-              () -> {
-                var unusedEntry = answer.thenRun(transport::enteredRing);
-                started.complete(Id.ZERO);
-              });
-          entry.enter(target, assignment::before, result -> entered(answer, result));
+        ending.thenAccept(end -> {
+          if (end.cause() == Cause.REJECTED) {
+            answer.completeExceptionally(ApiFailures.cannotStart(end.reason()));
+          }
         });
+    CompletableFuture<Id> started = answer.thenApplyAsync(this::remember, disk).copy();
+    call(target -> {
+      RingEntry.onStartWithoutRing(
+          target,
+          () -> {
+            var unusedEntry = answer.thenRun(transport::enteredRing);
+            started.complete(Id.ZERO);
+          });
+      entry.enter(target, assignment::before, result -> entered(answer, result));
+    });
     return started;
   }
 
@@ -365,21 +360,19 @@ final class ProcessNode implements NodeInstance {
   /** Probes the previous address for this identity, to detect a start from a copied directory. */
   private void checkPreviousAddress() {
     endpointBefore
-        .filter(
-            before ->
-                self().endpoint().isDialable()
-                    && before.isDialable()
-                    && !before.equals(self().endpoint()))
+        .filter(before ->
+            self().endpoint().isDialable()
+                && before.isDialable()
+                && !before.equals(self().endpoint()))
         .ifPresent(before -> inStep(() -> transport.probePreviousAddress(before)));
   }
 
   private Id remember(Id ring) {
     assignment.end();
-    data.ifPresent(
-        directory -> {
-          directory.joinedRing(ring);
-          directory.servesAt(self().isClient() ? transport.listening() : self().endpoint());
-        });
+    data.ifPresent(directory -> {
+      directory.joinedRing(ring);
+      directory.servesAt(self().isClient() ? transport.listening() : self().endpoint());
+    });
     return ring;
   }
 

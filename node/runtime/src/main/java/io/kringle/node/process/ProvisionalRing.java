@@ -78,11 +78,10 @@ final class ProvisionalRing implements RingListener {
   public void claimed(Endpoint member, String reason) {
     if (!isAbandoning && isOnlyMember() && node.replication().isEmpty()) {
       LOG.info("the ring of {} expects a member at this address, so this node joins it", member);
-      abandon(
-          () -> {
-            memory.claimedBy(member);
-            abandoned.run();
-          });
+      abandon(() -> {
+        memory.claimedBy(member);
+        abandoned.run();
+      });
     }
   }
 
@@ -91,15 +90,14 @@ final class ProvisionalRing implements RingListener {
     isAbandoning = true;
     node.replication()
         .handover()
-        .handOver(
-            () -> {
-              if (node.replication().isEmpty()) {
-                ((Membership) node.ring()).leave(() -> {});
-                done.run();
-              } else {
-                isAbandoning = false;
-              }
-            });
+        .handOver(() -> {
+          if (node.replication().isEmpty()) {
+            ((Membership) node.ring()).leave(() -> {});
+            done.run();
+          } else {
+            isAbandoning = false;
+          }
+        });
   }
 
   @Override

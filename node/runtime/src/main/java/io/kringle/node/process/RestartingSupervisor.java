@@ -206,12 +206,10 @@ final class RestartingSupervisor implements Supervisor {
         instance.enter().thenApply(joined::complete).exceptionally(joined::completeExceptionally);
       }
       var unusedCancel =
-          startCancelled.thenRun(
-              () ->
-                  joined.completeExceptionally(
-                      new KringleException(
-                          KringleException.Kind.CLOSED,
-                          "the caller stopped waiting for the start")));
+          startCancelled.thenRun(() ->
+              joined.completeExceptionally(
+                  new KringleException(
+                      KringleException.Kind.CLOSED, "the caller stopped waiting for the start")));
       Duration timeout = config.startTimeout().plus(GRACE);
       await(joined, timeout, "joining the ring took longer than " + timeout.toSeconds() + " s");
       var unusedEnd =
@@ -231,13 +229,12 @@ final class RestartingSupervisor implements Supervisor {
   private void stepFailed(Throwable thrown, CompletableFuture<Id> joined) {
     boolean whileJoining = joined.completeExceptionally(thrown);
     if (!whileJoining) {
-      onOwnThread(
-          () -> {
-            // The last step of a closed instance may fail, which says nothing about its successor.
-            if (joined == latestJoin) {
-              restartAfter(thrown);
-            }
-          });
+      onOwnThread(() -> {
+        // The last step of a closed instance may fail, which says nothing about its successor.
+        if (joined == latestJoin) {
+          restartAfter(thrown);
+        }
+      });
     }
   }
 
@@ -246,12 +243,11 @@ final class RestartingSupervisor implements Supervisor {
     if (!thread.isShutdown()) {
       var unused =
           CompletableFuture.runAsync(task, thread)
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure instanceof CompletionException failed) {
-                      giveUp(explain(failed, "timed out while closing or starting the node"));
-                    }
-                  });
+              .whenComplete((done, failure) -> {
+                if (failure instanceof CompletionException failed) {
+                  giveUp(explain(failed, "timed out while closing or starting the node"));
+                }
+              });
     }
   }
 
@@ -259,15 +255,14 @@ final class RestartingSupervisor implements Supervisor {
   public CompletionStage<Void> restart(Runnable between) {
     CompletableFuture<Void> joined = new CompletableFuture<>();
     NodeInstance old = instance();
-    onOwnThread(
-        () -> {
-          if (!stopping && old == current && outage.isEmpty()) {
-            closeForRestart(old);
-            between.run();
-            restart();
-          }
-          joined.complete(null);
-        });
+    onOwnThread(() -> {
+      if (!stopping && old == current && outage.isEmpty()) {
+        closeForRestart(old);
+        between.run();
+        restart();
+      }
+      joined.complete(null);
+    });
     return joined;
   }
 

@@ -22,9 +22,8 @@ record SystemResolver(Executor steps) implements HostResolver {
     var unused =
         NameLookups.SYSTEM
             .lookUp(name.host())
-            .thenAccept(
-                answer ->
-                    steps.execute(() -> done.accept(answer.map(all -> at(all, name.port())))));
+            .thenAccept(answer ->
+                steps.execute(() -> done.accept(answer.map(all -> at(all, name.port())))));
   }
 
   private static List<Endpoint> at(List<InetAddress> addresses, int port) {

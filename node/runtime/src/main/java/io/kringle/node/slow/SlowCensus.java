@@ -62,11 +62,10 @@ public final class SlowCensus {
             || ring.members().stream()
                 .anyMatch(each -> each.state() == RingMember.State.UNREACHABLE);
     return Async.all(ring.reports(), CONCURRENCY, member -> ask(Id.ofHex(member.id())))
-        .map(
-            responses ->
-                new SlowOperations(
-                    slowest.stream().sorted(BY_DURATION.reversed()).map(this::describe).toList(),
-                    isPartial || responses.contains(false)));
+        .map(responses ->
+            new SlowOperations(
+                slowest.stream().sorted(BY_DURATION.reversed()).map(this::describe).toList(),
+                isPartial || responses.contains(false)));
   }
 
   private Async<Boolean> ask(Id member) {

@@ -55,15 +55,14 @@ public final class InitialTokenImport {
   private CompletionStage<Void> attempt() {
     return tokens
         .storeIn(node.store())
-        .handle(
-            (stored, failure) -> {
-              if (failure == null) {
-                deleteFile();
-              } else if (!node.ended().onLoop().toCompletableFuture().isDone()) {
-                node.clock().after(RETRY_DELAY, this::attempt);
-              }
-              return null;
-            });
+        .handle((stored, failure) -> {
+          if (failure == null) {
+            deleteFile();
+          } else if (!node.ended().onLoop().toCompletableFuture().isDone()) {
+            node.clock().after(RETRY_DELAY, this::attempt);
+          }
+          return null;
+        });
   }
 
   private void deleteFile() {

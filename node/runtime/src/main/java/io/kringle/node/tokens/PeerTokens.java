@@ -53,16 +53,15 @@ public final class PeerTokens implements AccessTokens {
   private static CompletionStage<Optional<byte[]>> lookUp(
       Mailbox node, Claim claim, InitialTokens initial) {
     CompletableFuture<Optional<byte[]>> found = new CompletableFuture<>();
-    node.tell(
-        stack ->
-            TokenLookup.verify(
-                stack,
-                claim,
-                initial,
-                result ->
-                    result.ifOkOrElse(
-                        found::complete,
-                        failure -> found.completeExceptionally(ApiFailures.of(failure)))));
+    node.tell(stack ->
+        TokenLookup.verify(
+            stack,
+            claim,
+            initial,
+            result ->
+                result.ifOkOrElse(
+                    found::complete,
+                    failure -> found.completeExceptionally(ApiFailures.of(failure)))));
     return found;
   }
 

@@ -125,13 +125,12 @@ class NodeConfigTest {
   @Test
   @Tag("integration")
   void rejectsUnresolvableAdvertisedHostAtStart() {
-    assertThatThrownBy(
-            () ->
-                Kringle.builder()
-                    .advertise("nowhere.invalid:7400")
-                    .set("security.mode", "open")
-                    .set("start-timeout", "1ms")
-                    .startAndWait())
+    assertThatThrownBy(() ->
+            Kringle.builder()
+                .advertise("nowhere.invalid:7400")
+                .set("security.mode", "open")
+                .set("start-timeout", "1ms")
+                .startAndWait())
         .isInstanceOf(KringleException.class)
         .hasMessageContaining("kringle.advertise, nowhere.invalid:7400");
   }

@@ -87,12 +87,11 @@ class NodeSecurityTest {
         .hasMessageContaining("--insecure");
     assertThatThrownBy(() -> security("advertise", "10.0.0.1:7400"))
         .hasMessageContaining("other machines can reach 10.0.0.1:7400");
-    assertThatThrownBy(
-            () ->
-                security(
-                    "listen", "0.0.0.0:7400",
-                    "advertise", "10.0.0.1:7400",
-                    "security.mode", "require"))
+    assertThatThrownBy(() ->
+            security(
+                "listen", "0.0.0.0:7400",
+                "advertise", "10.0.0.1:7400",
+                "security.mode", "require"))
         .hasMessageContaining("this node has no certificate");
     assertThat(
             security(

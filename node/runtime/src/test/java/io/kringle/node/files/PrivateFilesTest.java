@@ -53,11 +53,10 @@ class PrivateFilesTest {
   private static void assertPrivate(Path directory) throws IOException {
     try (Stream<Path> all = Files.walk(directory)) {
       assertThat(all)
-          .allSatisfy(
-              each ->
-                  assertThat(mode(each))
-                      .as("%s", each)
-                      .isEqualTo(Files.isDirectory(each) ? "rwx------" : "rw-------"));
+          .allSatisfy(each ->
+              assertThat(mode(each))
+                  .as("%s", each)
+                  .isEqualTo(Files.isDirectory(each) ? "rwx------" : "rw-------"));
     }
   }
 

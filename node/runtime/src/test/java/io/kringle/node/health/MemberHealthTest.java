@@ -155,13 +155,12 @@ final class MemberHealthTest {
     assertThat(health(ring, 0).isReady()).isFalse();
     assertThat(health(ring, 0).problems())
         .isNotEmpty()
-        .allSatisfy(
-            line ->
-                assertThat(line)
-                    .contains(
-                        "has had no established leader",
-                        node.endpoint() + " is this node",
-                        ring.node(1).endpoint() + " is unreachable"));
+        .allSatisfy(line ->
+            assertThat(line)
+                .contains(
+                    "has had no established leader",
+                    node.endpoint() + " is this node",
+                    ring.node(1).endpoint() + " is unreachable"));
 
     for (NodeInfo.Replica arc : ring.get(node.describe()).arcs()) {
       assertThat(ring.get(node.recover(arc.number(), RecoveryConsent.DRY_RUN)).recovered())

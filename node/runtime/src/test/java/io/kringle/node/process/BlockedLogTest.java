@@ -39,10 +39,9 @@ final class BlockedLogTest {
         Executor loop = new NodeRuntime().loop();
         Await.join(CompletableFuture.runAsync(Application::makeNettyWarn, loop));
         Await.await()
-            .until(
-                () ->
-                    node.health().await().warnings().stream()
-                        .anyMatch(line -> line.contains(Finding.LOG_BLOCKED.code())));
+            .until(() ->
+                node.health().await().warnings().stream()
+                    .anyMatch(line -> line.contains(Finding.LOG_BLOCKED.code())));
       }
       System.out.println("stopped");
     }
@@ -51,10 +50,9 @@ final class BlockedLogTest {
       var unused =
           ImmediateEventExecutor.INSTANCE
               .newPromise()
-              .addListener(
-                  done -> {
-                    throw new IllegalStateException("a failing listener");
-                  })
+              .addListener(done -> {
+                throw new IllegalStateException("a failing listener");
+              })
               .setSuccess(null);
     }
 

@@ -50,11 +50,10 @@ final class CallbackThreadsTest {
 
     try {
       Await.await()
-          .until(
-              () -> {
-                System.gc();
-                return result.refersTo(null);
-              });
+          .until(() -> {
+            System.gc();
+            return result.refersTo(null);
+          });
     } finally {
       Reference.reachabilityFence(ofDerivedStage);
     }

@@ -100,9 +100,8 @@ final class LifecycleLogTest {
 
   @Test
   void aNodeThatCannotJoinLogsTheReason() {
-    assertThatThrownBy(
-            () ->
-                Kringle.builder().seeds("127.0.0.1:1").set("start-timeout", "100ms").startAndWait())
+    assertThatThrownBy(() ->
+            Kringle.builder().seeds("127.0.0.1:1").set("start-timeout", "100ms").startAndWait())
         .isInstanceOf(KringleException.class);
 
     Logs.flush();

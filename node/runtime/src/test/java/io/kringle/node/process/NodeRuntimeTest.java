@@ -21,20 +21,19 @@ final class NodeRuntimeTest {
     try {
       ActorRef<ActorCommand> actor =
           runtime.spawn(
-              Behaviors.receive(
-                  (context, step) -> {
-                    if (steps.incrementAndGet() == 1) {
-                      var unused =
-                          runtime
-                              .loop()
-                              .schedule(() -> firedAfter.complete(steps.get()), 20, MILLISECONDS);
-                    }
-                    spinForAMillisecond();
-                    if (steps.get() < MAX_STEPS && !firedAfter.isDone()) {
-                      context.getSelf().tell(step);
-                    }
-                    return Behaviors.same();
-                  }));
+              Behaviors.receive((context, step) -> {
+                if (steps.incrementAndGet() == 1) {
+                  var unused =
+                      runtime
+                          .loop()
+                          .schedule(() -> firedAfter.complete(steps.get()), 20, MILLISECONDS);
+                }
+                spinForAMillisecond();
+                if (steps.get() < MAX_STEPS && !firedAfter.isDone()) {
+                  context.getSelf().tell(step);
+                }
+                return Behaviors.same();
+              }));
       actor.tell(new ActorCommand.Task(() -> {}));
 
       assertThat(firedAfter.join()).isLessThan(50);

@@ -121,12 +121,11 @@ final class WorkerPoolTest {
 
   @Test
   void aTaskThatFindsAllWorkersBusyGetsOneAtOnce() {
-    workers.add(
-        () -> {
-          now += LONG.toNanos();
-          workers.add(done::incrementAndGet);
-          assertThat(coming).hasSize(1);
-        });
+    workers.add(() -> {
+      now += LONG.toNanos();
+      workers.add(done::incrementAndGet);
+      assertThat(coming).hasSize(1);
+    });
     coming.remove().run();
     assertThat(done).hasValue(1);
   }

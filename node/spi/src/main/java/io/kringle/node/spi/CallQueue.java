@@ -384,12 +384,11 @@ public final class CallQueue {
 
   /** Runs a task in a step of the node, unless the given stack has been replaced by then. */
   public void enter(ProtocolStack asked, Runnable task) {
-    prepare(
-        stack -> {
-          if (stack == asked) {
-            task.run();
-          }
-        });
+    prepare(stack -> {
+      if (stack == asked) {
+        task.run();
+      }
+    });
   }
 
   /** Runs a step before all later calls, even if the setup holds those back. */

@@ -43,10 +43,9 @@ public final class Features {
   public static Optional<Feature> ownerOf(Class<?> type) {
     return ALL.stream()
         .filter(Features::isOnDemand)
-        .filter(
-            feature ->
-                feature.onDemandApis().contains(type)
-                    || type.getName().startsWith(packagePrefix(feature)))
+        .filter(feature ->
+            feature.onDemandApis().contains(type)
+                || type.getName().startsWith(packagePrefix(feature)))
         .findFirst();
   }
 

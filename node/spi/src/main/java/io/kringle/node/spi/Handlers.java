@@ -38,14 +38,13 @@ public interface Handlers {
   default Executor forListener(String handler) {
     Executor lane = inOrder(handler);
     return call ->
-        lane.execute(
-            () -> {
-              try {
-                call.run();
-              } catch (RuntimeException thrown) {
-                failed(handler, thrown);
-              }
-            });
+        lane.execute(() -> {
+          try {
+            call.run();
+          } catch (RuntimeException thrown) {
+            failed(handler, thrown);
+          }
+        });
   }
 
   /**

@@ -58,11 +58,10 @@ public record NodeContext(
   /** Runs a task in a step of the node, whatever the call limit; see {@link CallQueue#cleanUp}. */
   public void inStep(Consumer<ProtocolStack> task) {
     var unused =
-        calls.cleanUp(
-            (stack, done) -> {
-              task.accept(stack);
-              done.accept(Result.ok(true));
-            });
+        calls.cleanUp((stack, done) -> {
+          task.accept(stack);
+          done.accept(Result.ok(true));
+        });
   }
 
   /** Calls {@link ProtocolStack#listResources}. The result's callbacks run on the event loop. */

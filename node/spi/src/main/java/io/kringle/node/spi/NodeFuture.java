@@ -418,11 +418,10 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
     addReaders(other, 1);
     NodeFuture<V> stage =
         (NodeFuture<V>)
-            combine.apply(
-                (first, second) -> {
-                  isCalled.set(true);
-                  return function.apply(first, second);
-                });
+            combine.apply((first, second) -> {
+              isCalled.set(true);
+              return function.apply(first, second);
+            });
     Ownership otherOwnership = ownershipOf(other);
     if (ownership == null && otherOwnership == null) {
       return stage;
@@ -451,14 +450,13 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
     Objects.requireNonNull(function, "the function is null");
     Ownership.Composed both = new Ownership.Composed(ownership, null);
     CompletableFuture<U> stage =
-        compose.apply(
-            argument -> {
-              CompletionStage<U> next = dependency(function.apply(argument));
-              addReaders(next, 1);
-              both.continueWith(ownershipOf(next));
-              passDemand(next);
-              return next;
-            });
+        compose.apply(argument -> {
+          CompletionStage<U> next = dependency(function.apply(argument));
+          addReaders(next, 1);
+          both.continueWith(ownershipOf(next));
+          passDemand(next);
+          return next;
+        });
     ((NodeFuture<U>) stage).ownership = both;
     return derived(stage);
   }

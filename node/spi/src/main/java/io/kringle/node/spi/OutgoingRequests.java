@@ -72,23 +72,21 @@ public final class OutgoingRequests {
             (stack, done) -> {
               Runnable withdraw = sender.send(stack, done);
               var unused =
-                  isCancelled.thenAccept(
-                      is -> {
-                        if (is) {
-                          calls.enter(stack, withdraw);
-                        }
-                      });
+                  isCancelled.thenAccept(is -> {
+                    if (is) {
+                      calls.enter(stack, withdraw);
+                    }
+                  });
             });
     calls.whenCancelled(result, () -> isCancelled.complete(true));
     var unused =
         result
             .onLoop()
-            .whenComplete(
-                (value, failure) -> {
-                  // A request that has ended is not withdrawn. A cancel() would cost a stack trace.
-                  isCancelled.complete(false);
-                  end(charge, isCounted);
-                });
+            .whenComplete((value, failure) -> {
+              // A request that has ended is not withdrawn. A cancel() would cost a stack trace.
+              isCancelled.complete(false);
+              end(charge, isCounted);
+            });
     return result;
   }
 

@@ -27,10 +27,9 @@ final class ApiFailuresTest {
   @Test
   void everyKindOfFailureHasItsKindOfException() {
     assertThat(Failure.Kind.values())
-        .allSatisfy(
-            kind ->
-                assertThat(ApiFailures.of(Failure.of(kind, "why")).kind().name())
-                    .isEqualTo(kind.name()));
+        .allSatisfy(kind ->
+            assertThat(ApiFailures.of(Failure.of(kind, "why")).kind().name())
+                .isEqualTo(kind.name()));
   }
 
   @Test

@@ -80,10 +80,9 @@ final class ApiFutureTest {
     return Stream.of(CompletionStage.class.getMethods())
         .filter(method -> method.getParameterCount() > 0)
         // These run on the common pool.
-        .filter(
-            method ->
-                !method.getName().endsWith("Async")
-                    || List.of(method.getParameterTypes()).contains(Executor.class));
+        .filter(method ->
+            !method.getName().endsWith("Async")
+                || List.of(method.getParameterTypes()).contains(Executor.class));
   }
 
   private Object argument(Class<?> type) {

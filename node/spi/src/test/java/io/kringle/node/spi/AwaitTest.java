@@ -113,10 +113,9 @@ final class AwaitTest {
   @Test
   void aThreadThatMustNotBlockMayOnlyJoinACompleteFuture() {
     NodeFuture<String> guarded =
-        new NodeFuture<>(
-            () -> {
-              throw new IllegalStateException("event loop");
-            });
+        new NodeFuture<>(() -> {
+          throw new IllegalStateException("event loop");
+        });
     assertThatThrownBy(() -> guarded.get(0, TimeUnit.SECONDS)).hasMessage("event loop");
 
     guarded.complete("done");

@@ -64,12 +64,10 @@ final class CallQueueTest {
 
   private static void assertFailed(KringleFuture<String> call, Kind kind) {
     assertThatThrownBy(() -> valueOf(call))
-        .satisfies(
-            thrown ->
-                assertThat(ApiFailures.cause(thrown))
-                    .isInstanceOfSatisfying(
-                        KringleException.class,
-                        failure -> assertThat(failure.kind()).isEqualTo(kind)));
+        .satisfies(thrown ->
+            assertThat(ApiFailures.cause(thrown))
+                .isInstanceOfSatisfying(
+                    KringleException.class, failure -> assertThat(failure.kind()).isEqualTo(kind)));
   }
 
   @Test
@@ -183,10 +181,9 @@ final class CallQueueTest {
   @Test
   void anInvalidArgumentFailsTheFutureInsteadOfThrowing() {
     assertFailed(
-        calls.validating(
-            () -> {
-              throw new IllegalArgumentException("key is empty");
-            }),
+        calls.validating(() -> {
+          throw new IllegalArgumentException("key is empty");
+        }),
         Kind.INVALID);
   }
 

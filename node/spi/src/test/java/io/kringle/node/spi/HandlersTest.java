@@ -30,10 +30,9 @@ final class HandlersTest {
 
     handlers
         .forListener("watch")
-        .execute(
-            () -> {
-              throw bug;
-            });
+        .execute(() -> {
+          throw bug;
+        });
 
     assertThat(reported).containsExactly("watch", bug);
   }
@@ -41,13 +40,12 @@ final class HandlersTest {
   @Test
   void aFailedCallIsReportedAndRethrown() {
     Handlers.call(() -> {}, reported::add);
-    assertThatThrownBy(
-            () ->
-                Handlers.call(
-                    () -> {
-                      throw bug;
-                    },
-                    reported::add))
+    assertThatThrownBy(() ->
+            Handlers.call(
+                () -> {
+                  throw bug;
+                },
+                reported::add))
         .isSameAs(bug);
 
     assertThat(reported).containsExactly(bug);

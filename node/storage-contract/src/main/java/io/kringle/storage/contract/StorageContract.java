@@ -92,13 +92,12 @@ public abstract class StorageContract {
   }
 
   private void commitFourRecords() {
-    commit(
-        batch -> {
-          batch.putRecord(HIGH, "high", bytes("4"));
-          batch.putRecord(LOW, "low", bytes("1"));
-          batch.putRecord(UPPER, "upper", bytes("3"));
-          batch.putRecord(MIDDLE, "middle", bytes("2"));
-        });
+    commit(batch -> {
+      batch.putRecord(HIGH, "high", bytes("4"));
+      batch.putRecord(LOW, "low", bytes("1"));
+      batch.putRecord(UPPER, "upper", bytes("3"));
+      batch.putRecord(MIDDLE, "middle", bytes("2"));
+    });
   }
 
   @Test
@@ -137,12 +136,11 @@ public abstract class StorageContract {
     assertThat(results).isEmpty();
     Await.await()
         .pollInSameThread()
-        .until(
-            () -> {
-              storage.pressure();
-              steps.run();
-              return !results.isEmpty();
-            });
+        .until(() -> {
+          storage.pressure();
+          steps.run();
+          return !results.isEmpty();
+        });
     assertThat(results).containsExactly(true);
     assertThat(keys(Arc.CIRCLE, Optional.empty(), PLENTY))
         .containsExactly("low", "middle", "upper");
@@ -206,27 +204,25 @@ public abstract class StorageContract {
   @Test
   void laterChangesOfABatchWin() {
     commitFourRecords();
-    commit(
-        batch -> {
-          batch.removeRecords(Arc.CIRCLE);
-          batch.putRecord(LOW, "low", bytes("old"));
-          batch.putRecord(LOW, "low", bytes("new"));
-          batch.putRecord(HIGH, "high", bytes("gone"));
-          batch.removeRecord(HIGH, "high");
-        });
+    commit(batch -> {
+      batch.removeRecords(Arc.CIRCLE);
+      batch.putRecord(LOW, "low", bytes("old"));
+      batch.putRecord(LOW, "low", bytes("new"));
+      batch.putRecord(HIGH, "high", bytes("gone"));
+      batch.removeRecord(HIGH, "high");
+    });
     assertThat(storage.scan(Arc.CIRCLE, Optional.empty(), PLENTY))
         .containsExactly(new StoredRecord(LOW, "low", bytes("new")));
   }
 
   @Test
   void storesMetadataUnderAnyArcNumber() {
-    commit(
-        batch -> {
-          batch.putMeta(-1, bytes("minus"));
-          batch.putMeta(0, bytes("zero"));
-          batch.putMeta(Long.MIN_VALUE, bytes("min"));
-          batch.putMeta(7, bytes("seven"));
-        });
+    commit(batch -> {
+      batch.putMeta(-1, bytes("minus"));
+      batch.putMeta(0, bytes("zero"));
+      batch.putMeta(Long.MIN_VALUE, bytes("min"));
+      batch.putMeta(7, bytes("seven"));
+    });
     commit(batch -> batch.removeMeta(7));
     commit(batch -> batch.putMeta(0, bytes("again")));
     assertThat(storage.metas())
@@ -238,12 +234,11 @@ public abstract class StorageContract {
 
   @Test
   void logsOfDifferentArcsAreIndependent() {
-    commit(
-        batch -> {
-          batch.putLog(1, 255, bytes("a"));
-          batch.putLog(1, 256, bytes("b"));
-          batch.putLog(2, 255, bytes("c"));
-        });
+    commit(batch -> {
+      batch.putLog(1, 255, bytes("a"));
+      batch.putLog(1, 256, bytes("b"));
+      batch.putLog(2, 255, bytes("c"));
+    });
     assertThat(storage.log(1, 0, Long.MAX_VALUE, PLENTY))
         .containsExactly(new LogEntry(255, bytes("a")), new LogEntry(256, bytes("b")));
     assertThat(storage.log(2, 255, 255, PLENTY)).containsExactly(new LogEntry(255, bytes("c")));
@@ -252,12 +247,11 @@ public abstract class StorageContract {
 
   @Test
   void logReadRespectsByteLimitButReturnsAtLeastOneEntry() {
-    commit(
-        batch -> {
-          for (int index = 1; index <= 5; index++) {
-            batch.putLog(1, index, bytes("0123456789"));
-          }
-        });
+    commit(batch -> {
+      for (int index = 1; index <= 5; index++) {
+        batch.putLog(1, index, bytes("0123456789"));
+      }
+    });
     assertThat(storage.log(1, 2, 5, 1)).extracting(LogEntry::index).containsExactly(2L);
     assertThat(storage.log(1, 2, 5, 20)).extracting(LogEntry::index).containsExactly(2L, 3L);
     assertThat(storage.log(1, 2, 5, 29)).extracting(LogEntry::index).containsExactly(2L, 3L);
@@ -266,13 +260,12 @@ public abstract class StorageContract {
 
   @Test
   void aRangeOfALogIsRemovedBothEndsIncluded() {
-    commit(
-        batch -> {
-          for (int index = 1; index <= 6; index++) {
-            batch.putLog(1, index, bytes("x"));
-            batch.putLog(2, index, bytes("y"));
-          }
-        });
+    commit(batch -> {
+      for (int index = 1; index <= 6; index++) {
+        batch.putLog(1, index, bytes("x"));
+        batch.putLog(2, index, bytes("y"));
+      }
+    });
     commit(batch -> batch.removeLog(1, 2, 4));
     assertThat(storage.log(1, 0, 100, PLENTY))
         .extracting(LogEntry::index)
@@ -326,13 +319,12 @@ public abstract class StorageContract {
   @Test
   void recordsOfOneIdAreOrderedByTheUtf8OfTheirKeys() {
     String emoji = "\uD83D\uDE00";
-    commit(
-        batch -> {
-          batch.putRecord(LOW, emoji, bytes("1"));
-          batch.putRecord(LOW, "\uFFFD", bytes("2"));
-          batch.putRecord(LOW, "ab", bytes("3"));
-          batch.putRecord(LOW, "a", bytes("4"));
-        });
+    commit(batch -> {
+      batch.putRecord(LOW, emoji, bytes("1"));
+      batch.putRecord(LOW, "\uFFFD", bytes("2"));
+      batch.putRecord(LOW, "ab", bytes("3"));
+      batch.putRecord(LOW, "a", bytes("4"));
+    });
     assertThat(keys(Arc.CIRCLE, Optional.empty(), PLENTY))
         .containsExactly("a", "ab", "\uFFFD", emoji);
   }
@@ -381,17 +373,15 @@ public abstract class StorageContract {
   @Test
   void theKeyIndexIsASetInTheOrderOfUtf8() throws Exception {
     List<String> keys = List.of("a", "b", "b/1", "b/\uFFFD", "b/\uDBFF\uDFFF", "c");
-    commit(
-        batch -> {
-          batch.putKey("b/gone", 0);
-          batch.putKey("c", 0);
-          keys.forEach(key -> batch.putKey(key, 0));
-        });
-    commit(
-        batch -> {
-          batch.removeKey("b/gone");
-          batch.removeRecords(Arc.CIRCLE);
-        });
+    commit(batch -> {
+      batch.putKey("b/gone", 0);
+      batch.putKey("c", 0);
+      keys.forEach(key -> batch.putKey(key, 0));
+    });
+    commit(batch -> {
+      batch.removeKey("b/gone");
+      batch.removeRecords(Arc.CIRCLE);
+    });
     assertThat(indexed("", "", PLENTY)).isEqualTo(keys);
     assertThat(indexed("b/", "a", PLENTY)).isEqualTo(keys.subList(2, 5));
     assertThat(indexed("b", "b/1", 2)).isEqualTo(keys.subList(2, 4));
@@ -416,12 +406,11 @@ public abstract class StorageContract {
     commitFourRecords();
     assertThat(storage.count(Arc.CIRCLE)).isEqualTo(4);
     assertThat(storage.count(new Arc(HIGH, MIDDLE))).isEqualTo(2);
-    commit(
-        batch -> {
-          for (int i = 0; i < 20_000; i++) {
-            batch.putRecord(Id.random(random), "k" + i, bytes("v"));
-          }
-        });
+    commit(batch -> {
+      for (int i = 0; i < 20_000; i++) {
+        batch.putRecord(Id.random(random), "k" + i, bytes("v"));
+      }
+    });
     assertThat(storage.count(Arc.CIRCLE)).isCloseTo(20_004, Percentage.withPercentage(12));
     assertThat(storage.count(new Arc(UPPER, MIDDLE)))
         .isCloseTo(20_002, Percentage.withPercentage(12));

@@ -189,18 +189,16 @@ final class RocksReads implements AutoCloseable {
 
   /** Runs a job on the pool, and hands its result or its exception to the node's thread. */
   <T> void offload(Supplier<T> job, Consumer<Supplier<T>> done) {
-    pool.execute(
-        () -> {
-          Supplier<T> result = attempt(job);
+    pool.execute(() -> {
+      Supplier<T> result = attempt(job);
+      if (!closed) {
+        step.execute(() -> {
           if (!closed) {
-            step.execute(
-                () -> {
-                  if (!closed) {
-                    done.accept(result);
-                  }
-                });
+            done.accept(result);
           }
         });
+      }
+    });
   }
 
   // Justification for the broad catch: the node's thread rethrows it.

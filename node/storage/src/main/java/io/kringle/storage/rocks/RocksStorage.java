@@ -121,11 +121,10 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
             rows,
             this::describeRows,
             changes ->
-                fault.unlessFaulty(
-                    () -> {
-                      reclaimer.writing(changes);
-                      tables.writeSorted(changes);
-                    }),
+                fault.unlessFaulty(() -> {
+                  reclaimer.writing(changes);
+                  tables.writeSorted(changes);
+                }),
             reclaimer::written,
             step);
     this.reads = new RocksReads(tables, rows, step, fault::unreadable);
@@ -435,11 +434,10 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     StorageSpace space = new StorageSpace.Disk(freeBytes, reserveBytes);
     isLowOnSpace = space.isLow();
     if (!fault.isPresent() && !closed) {
-      fault.unlessFaulty(
-          () -> {
-            reclaimer.check(isLowOnSpace || isShortOfSpace, now);
-            tables.flushIdleDeletes();
-          });
+      fault.unlessFaulty(() -> {
+        reclaimer.check(isLowOnSpace || isShortOfSpace, now);
+        tables.flushIdleDeletes();
+      });
     }
     return space;
   }
@@ -472,16 +470,15 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
   @Override
   public <T> void read(Function<StorageReader, T> job, Consumer<T> done) {
     checkOpen();
-    writeBack.whenWritten(
-        () -> {
-          if (fault.isPresent()) {
-            step.execute(() -> readUnwritten(job, done));
-          } else if (!closed) {
-            try (RocksSnapshot snapshot = new RocksSnapshot(tables, reads, fault)) {
-              snapshot.read(() -> job.apply(snapshot), done);
-            }
-          }
-        });
+    writeBack.whenWritten(() -> {
+      if (fault.isPresent()) {
+        step.execute(() -> readUnwritten(job, done));
+      } else if (!closed) {
+        try (RocksSnapshot snapshot = new RocksSnapshot(tables, reads, fault)) {
+          snapshot.read(() -> job.apply(snapshot), done);
+        }
+      }
+    });
   }
 
   /** After a failure, rows may remain dirty, and only the node's thread can read those. */

@@ -171,13 +171,12 @@ final class RowCache {
   /** Takes note that RocksDB has the changes from {@link #beginWriteBack}. */
   void endWriteBack() {
     version++;
-    writing.forEach(
-        row -> {
-          if (writing.equals(row.dirtyIn)) {
-            row.dirtyIn = null;
-            dropIfUnused(row);
-          }
-        });
+    writing.forEach(row -> {
+      if (writing.equals(row.dirtyIn)) {
+        row.dirtyIn = null;
+        dropIfUnused(row);
+      }
+    });
     writing = new DirtyRows();
   }
 

@@ -96,13 +96,11 @@ final class WriteBack implements AutoCloseable {
         || callbacks.size() >= MAX_CALLBACKS
         || nowNanos - oldestAt >= MAX_AGE_NANOS) {
       Job job = start(thread);
-      thread.execute(
-          () ->
-              step.execute(
-                  () -> {
-                    finish(job);
-                    startForReaders();
-                  }));
+      thread.execute(() ->
+          step.execute(() -> {
+            finish(job);
+            startForReaders();
+          }));
     }
   }
 

@@ -50,10 +50,9 @@ public final class CacheProbe implements StorageReader {
     try {
       return read.apply(cache);
     } catch (CacheMiss miss) {
-      missed(
-          disk -> {
-            T unused = read.apply(disk);
-          });
+      missed(disk -> {
+        T unused = read.apply(disk);
+      });
       return nothing;
     }
   }

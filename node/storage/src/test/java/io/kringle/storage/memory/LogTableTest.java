@@ -37,17 +37,15 @@ final class LogTableTest {
   Arbitrary<List<Step>> steps() {
     Arbitrary<Step> put =
         Combinators.combine(arcs(), indexes(), Arbitraries.bytes())
-            .as(
-                (arc, index, value) ->
-                    table -> table.put(Keys.log(arc, index), Bytes.of(new byte[] {value})));
+            .as((arc, index, value) ->
+                table -> table.put(Keys.log(arc, index), Bytes.of(new byte[] {value})));
     Arbitrary<Step> remove =
         Combinators.combine(arcs(), indexes())
             .as((arc, index) -> table -> table.remove(Keys.log(arc, index)));
     Arbitrary<Step> removeSpan =
         Combinators.combine(arcs(), indexes(), indexes())
-            .as(
-                (arc, a, b) ->
-                    table -> table.remove(Keys.logs(arc, Math.min(a, b), Math.max(a, b))));
+            .as((arc, a, b) ->
+                table -> table.remove(Keys.logs(arc, Math.min(a, b), Math.max(a, b))));
     return Arbitraries.frequencyOf(Tuple.of(12, put), Tuple.of(3, remove), Tuple.of(1, removeSpan))
         .list()
         .ofMaxSize(200);

@@ -80,12 +80,11 @@ final class BlobFilesTest {
 
   private void awaitSpace(RocksReclaimer reclaimer, boolean isLow) {
     Await.await()
-        .until(
-            () -> {
-              // Real time: only to get past the next inspection.
-              reclaimer.check(isLow, System.nanoTime() + AN_HOUR);
-              return storage.tables().blobFiles().bytes() < 0.6 * ROWS * ROW_BYTES;
-            });
+        .until(() -> {
+          // Real time: only to get past the next inspection.
+          reclaimer.check(isLow, System.nanoTime() + AN_HOUR);
+          return storage.tables().blobFiles().bytes() < 0.6 * ROWS * ROW_BYTES;
+        });
     for (int row = 1; row < ROWS; row += 2) {
       assertThat(storage.record(Id.ofKey("k" + row), "k" + row)).contains(value(row));
     }
@@ -146,12 +145,11 @@ final class BlobFilesTest {
     storage.commitAhead(batch, durable -> {});
 
     Await.await()
-        .until(
-            () -> {
-              // Real time: only to get past the next inspection.
-              storage.reclaimer().check(false, System.nanoTime() + AN_HOUR);
-              return storage.tables().fileBytes(Table.LOG) < MEMTABLE_BYTES;
-            });
+        .until(() -> {
+          // Real time: only to get past the next inspection.
+          storage.reclaimer().check(false, System.nanoTime() + AN_HOUR);
+          return storage.tables().fileBytes(Table.LOG) < MEMTABLE_BYTES;
+        });
   }
 
   @Test

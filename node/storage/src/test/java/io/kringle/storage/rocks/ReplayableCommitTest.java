@@ -60,12 +60,11 @@ final class ReplayableCommitTest {
   private void awaitCallbacks(int count) {
     Await.await()
         .pollInSameThread()
-        .until(
-            () -> {
-              storage.pressure();
-              steps.run();
-              return results.size() == count;
-            });
+        .until(() -> {
+          storage.pressure();
+          steps.run();
+          return results.size() == count;
+        });
   }
 
   @Test

@@ -347,11 +347,10 @@ final class RocksStorageTest extends StorageContract {
     storage.probe(result::complete);
     Await.await()
         .pollInSameThread()
-        .until(
-            () -> {
-              steps.run();
-              return result.isDone();
-            });
+        .until(() -> {
+          steps.run();
+          return result.isDone();
+        });
     return result.join();
   }
 
@@ -422,18 +421,17 @@ final class RocksStorageTest extends StorageContract {
     storage.commit(batch, result -> {});
     Await.await()
         .pollInSameThread()
-        .until(
-            () -> {
-              storage.space();
-              try {
-                return tables(directory, Table.KEYS).stream()
-                    .map(TableProperties::getNumEntries)
-                    .toList()
-                    .equals(List.of(1L));
-              } catch (RocksDBException fileWasReplaced) {
-                return false;
-              }
-            });
+        .until(() -> {
+          storage.space();
+          try {
+            return tables(directory, Table.KEYS).stream()
+                .map(TableProperties::getNumEntries)
+                .toList()
+                .equals(List.of(1L));
+          } catch (RocksDBException fileWasReplaced) {
+            return false;
+          }
+        });
     storage.close();
   }
 

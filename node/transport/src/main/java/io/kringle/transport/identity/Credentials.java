@@ -166,11 +166,10 @@ public final class Credentials {
     }
     Id id =
         Certificates.admittedId(node)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "its certificate names neither a node nor a host (%s… or a DNS name)"
-                            .formatted(Certificates.NODE)));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "its certificate names neither a node nor a host (%s… or a DNS name)"
+                        .formatted(Certificates.NODE)));
     return new Credentials(key, List.copyOf(chain), id, issuers, Optional.empty());
   }
 

@@ -291,12 +291,11 @@ final class Connections implements ConnectionListener {
     dialBacks.closed(connection);
     connection
         .dialledEndpoint()
-        .ifPresent(
-            to ->
-                refusals.note(
-                    destination(to, connection.handshake.wanted()),
-                    connection.end(),
-                    System.nanoTime()));
+        .ifPresent(to ->
+            refusals.note(
+                destination(to, connection.handshake.wanted()),
+                connection.end(),
+                System.nanoTime()));
     if (connection.end() instanceof ConnectionEnd.Duplicate copy && !closed) {
       context.inbound().duplicateDetected(copy.reason());
     }

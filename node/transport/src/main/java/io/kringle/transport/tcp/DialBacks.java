@@ -48,12 +48,11 @@ final class DialBacks {
     private void end(Optional<Unreachable> outcome) {
       over = true;
       verdict =
-          outcome.map(
-              failure ->
-                  new Unreachable(
-                      failure.certain(),
-                      "cannot reach your advertised address %s: %s"
-                          .formatted(hello.advertised(), failure.reason())));
+          outcome.map(failure ->
+              new Unreachable(
+                  failure.certain(),
+                  "cannot reach your advertised address %s: %s"
+                      .formatted(hello.advertised(), failure.reason())));
       newcomers.forEach(this::complete);
       newcomers.clear();
     }

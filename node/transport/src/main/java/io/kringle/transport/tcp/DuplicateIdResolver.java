@@ -52,11 +52,8 @@ final class DuplicateIdResolver {
     Optional<Connection> over =
         links
             .current(hello.id())
-            .or(
-                () ->
-                    links.current().stream()
-                        .filter(each -> isOneNode(each.peer(), hello))
-                        .findFirst());
+            .or(() ->
+                links.current().stream().filter(each -> isOneNode(each.peer(), hello)).findFirst());
     Optional<Peer> known =
         over.isPresent()
             ? over.filter(each -> each.session() != hello.session()).map(Connection::peer)

@@ -77,11 +77,10 @@ final class FrameQueue {
     }
     channel
         .writeAndFlush(chunks.removeFirst())
-        .addListener(
-            ended -> {
-              budget.giveBack(written);
-              done.run();
-            });
+        .addListener(ended -> {
+          budget.giveBack(written);
+          done.run();
+        });
   }
 
   /** Removes all frames, and returns their payloads. */

@@ -173,11 +173,10 @@ final class SideLinks implements ConnectionListener {
     channel.attr(GRANT).set(connection.grant());
     channel
         .closeFuture()
-        .addListener(
-            down -> {
-              slots.remove(connection);
-              slot.opened().completeExceptionally(new IOException("connection closed"));
-            });
+        .addListener(down -> {
+          slots.remove(connection);
+          slot.opened().completeExceptionally(new IOException("connection closed"));
+        });
     channel.config().setAutoRead(false);
     channel.pipeline().addFirst(new NoReads());
     // One more turn, because a read that this loop has already queued must run here first.
@@ -192,16 +191,15 @@ final class SideLinks implements ConnectionListener {
       return;
     }
     ChannelPromise moved = channel.newPromise();
-    moved.addListener(
-        registered -> {
-          if (registered.isSuccess()) {
-            channel.pipeline().remove(NoReads.class);
-            channel.config().setAutoRead(true);
-            channel.pipeline().addLast(slot.handler().get());
-            slot.opened().complete(channel);
-            channel.pipeline().remove(connection);
-          }
-        });
+    moved.addListener(registered -> {
+      if (registered.isSuccess()) {
+        channel.pipeline().remove(NoReads.class);
+        channel.config().setAutoRead(true);
+        channel.pipeline().addLast(slot.handler().get());
+        slot.opened().complete(channel);
+        channel.pipeline().remove(connection);
+      }
+    });
     target.register(moved);
   }
 

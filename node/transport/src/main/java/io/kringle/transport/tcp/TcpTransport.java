@@ -132,12 +132,11 @@ public final class TcpTransport {
                 new TransportCounters(),
                 new SendBudget(config.limits().maxQueuedInAll()),
                 new LogThrottle(WARNING_INTERVAL, log::warn));
-    loop.execute(
-        () ->
-            sockets.resolve(
-                config.listen(),
-                at -> listen(sockets, config.listen(), at, identity, context, bound),
-                reason -> bound.completeExceptionally(new UnknownHostException(reason))));
+    loop.execute(() ->
+        sockets.resolve(
+            config.listen(),
+            at -> listen(sockets, config.listen(), at, identity, context, bound),
+            reason -> bound.completeExceptionally(new UnknownHostException(reason))));
     return bound.copy();
   }
 
@@ -156,18 +155,17 @@ public final class TcpTransport {
             resolved,
             from -> bound.join().links.connections.isWelcome(from),
             channel -> bound.join().links.accept(channel));
-    listening.addListener(
-        done -> {
-          if (!listening.isSuccess()) {
-            bound.completeExceptionally(listening.cause());
-            return;
-          }
-          Endpoint at = identity.advertised().orElse(endpoint(address, listening.channel()));
-          TransportContext context =
-              contextOf.apply(new Peer(identity.id(), at, identity.incarnation()));
-          sockets.listening(listening.channel(), !at.isDialable());
-          bound.complete(new TcpTransport(context, sockets, listening.channel()));
-        });
+    listening.addListener(done -> {
+      if (!listening.isSuccess()) {
+        bound.completeExceptionally(listening.cause());
+        return;
+      }
+      Endpoint at = identity.advertised().orElse(endpoint(address, listening.channel()));
+      TransportContext context =
+          contextOf.apply(new Peer(identity.id(), at, identity.incarnation()));
+      sockets.listening(listening.channel(), !at.isDialable());
+      bound.complete(new TcpTransport(context, sockets, listening.channel()));
+    });
   }
 
   private static Endpoint endpoint(Endpoint asked, Channel server) {
@@ -276,13 +274,12 @@ public final class TcpTransport {
     toSelf++;
     context
         .loop()
-        .execute(
-            () -> {
-              toSelf--;
-              if (!closing) {
-                context.inbound().received(context.self(), message);
-              }
-            });
+        .execute(() -> {
+          toSelf--;
+          if (!closing) {
+            context.inbound().received(context.self(), message);
+          }
+        });
     return true;
   }
 
@@ -358,11 +355,10 @@ public final class TcpTransport {
                   context.config().timeouts().close().toMillis(),
                   TimeUnit.MILLISECONDS);
       server.close();
-      links.close(
-          () -> {
-            deadline.cancel(false);
-            server.closeFuture().addListener(down -> closed.complete(null));
-          });
+      links.close(() -> {
+        deadline.cancel(false);
+        server.closeFuture().addListener(down -> closed.complete(null));
+      });
     }
     return closed;
   }

@@ -73,16 +73,15 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
 
   @Override
   public void search(Peer peer, Consumer<String> failed) {
-    inStep(
-        () ->
-            nat.connect(
-                peer,
-                view.hints(peer.id()),
-                result -> {
-                  if (result instanceof Result.Failed<PathKind> error) {
-                    failed.accept(error.failure().message());
-                  }
-                }));
+    inStep(() ->
+        nat.connect(
+            peer,
+            view.hints(peer.id()),
+            result -> {
+              if (result instanceof Result.Failed<PathKind> error) {
+                failed.accept(error.failure().message());
+              }
+            }));
   }
 
   @Override
@@ -122,10 +121,9 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
   public Optional<Path> path(Id peer) {
     return links
         .current(peer)
-        .flatMap(
-            open ->
-                Sockets.remote(open.channel())
-                    .map(remote -> new Path(OpenLinks.kind(open), remote, open.isOfOwnRing())));
+        .flatMap(open ->
+            Sockets.remote(open.channel())
+                .map(remote -> new Path(OpenLinks.kind(open), remote, open.isOfOwnRing())));
   }
 
   @Override

@@ -151,11 +151,10 @@ final class Tunnels {
   /** Closes a connection gracefully if its member can be dialled now, so the next one is direct. */
   private void checkDirect(Connection connection) {
     ring()
-        .ifPresent(
-            id ->
-                client
-                    .orElseThrow()
-                    .checkDirect(connection.peer(), id, () -> retire.accept(connection)));
+        .ifPresent(id ->
+            client
+                .orElseThrow()
+                .checkDirect(connection.peer(), id, () -> retire.accept(connection)));
   }
 
   /** Returns the route by which a client has dialled the peer of an open connection. */

@@ -108,11 +108,10 @@ class ConnectionOverloadTest {
   }
 
   private static void exchange(TestNode friend, TestNode node, int number) {
-    eventually(
-        () -> {
-          friend.send(node.self(), new Numbered(number));
-          return node.numbers().contains(number);
-        });
+    eventually(() -> {
+      friend.send(node.self(), new Numbered(number));
+      return node.numbers().contains(number);
+    });
   }
 
   @Test
@@ -132,41 +131,36 @@ class ConnectionOverloadTest {
 
     Blob large = new Blob(Bytes.of(new byte[MIB - 100]));
     boolean friendHasRoom =
-        node.on(
-            transport -> {
-              sendToAll(transport, crowd, large);
-              assertThat(transport.stats().queuedBytes()).isBetween(3L * MIB, 4L * MIB);
-              assertThat(transport.stats().droppedFull()).isPositive();
-              return transport.send(friend.self(), large);
-            });
-    assertThat(friendHasRoom).isTrue();
-    eventually(
-        () -> {
-          sockets.forEach(ConnectionOverloadTest::talk);
-          return friend.received.stream().anyMatch(each -> each.message() instanceof Blob);
+        node.on(transport -> {
+          sendToAll(transport, crowd, large);
+          assertThat(transport.stats().queuedBytes()).isBetween(3L * MIB, 4L * MIB);
+          assertThat(transport.stats().droppedFull()).isPositive();
+          return transport.send(friend.self(), large);
         });
+    assertThat(friendHasRoom).isTrue();
+    eventually(() -> {
+      sockets.forEach(ConnectionOverloadTest::talk);
+      return friend.received.stream().anyMatch(each -> each.message() instanceof Blob);
+    });
 
     // They do not read, but are not silent either. How much the system's own buffers take is not
     // known, so the node goes on until it closes a connection.
-    eventually(
-        () -> {
-          sockets.forEach(ConnectionOverloadTest::talk);
-          return node.on(
-              transport -> {
-                if (node.unreachable.isEmpty()) {
-                  sendToAll(transport, crowd, large);
-                }
-                assertThat(transport.stats().queuedBytes()).isLessThanOrEqualTo(4 * MIB);
-                return !node.unreachable.isEmpty();
-              });
-        });
+    eventually(() -> {
+      sockets.forEach(ConnectionOverloadTest::talk);
+      return node.on(transport -> {
+        if (node.unreachable.isEmpty()) {
+          sendToAll(transport, crowd, large);
+        }
+        assertThat(transport.stats().queuedBytes()).isLessThanOrEqualTo(4 * MIB);
+        return !node.unreachable.isEmpty();
+      });
+    });
     assertThat(node.unreachable.get(0).reason())
         .isEqualTo("write timed out: the peer has stopped reading");
-    eventually(
-        () -> {
-          sockets.forEach(ConnectionOverloadTest::talk);
-          return node.stats().queuedBytes() == 0;
-        });
+    eventually(() -> {
+      sockets.forEach(ConnectionOverloadTest::talk);
+      return node.stats().queuedBytes() == 0;
+    });
   }
 
   @Test
@@ -210,19 +204,17 @@ class ConnectionOverloadTest {
     exchange(node("first", TcpConfig.Limits.DEFAULT), full, 1);
     // A full node accepts an optional connection now and then, so peers come until one is declined.
     List<TestNode> peers = new ArrayList<>();
-    eventually(
-        () -> {
-          TestNode peer = node("peer " + peers.size(), TcpConfig.Limits.DEFAULT);
-          peers.add(peer);
-          peer.on(
-              transport -> {
-                transport.links().connect(full.self());
-                return transport.send(full.self(), new Numbered(2))
-                    && transport.send(full.self(), new Direct());
-              });
-          eventually(() -> full.received.contains(new Received(peer.self(), new Direct())));
-          return !peer.declined.isEmpty();
-        });
+    eventually(() -> {
+      TestNode peer = node("peer " + peers.size(), TcpConfig.Limits.DEFAULT);
+      peers.add(peer);
+      peer.on(transport -> {
+        transport.links().connect(full.self());
+        return transport.send(full.self(), new Numbered(2))
+            && transport.send(full.self(), new Direct());
+      });
+      eventually(() -> full.received.contains(new Received(peer.self(), new Direct())));
+      return !peer.declined.isEmpty();
+    });
 
     TestNode declined = peers.get(peers.size() - 1);
     assertThat(declined.declined).containsExactly(new Numbered(2));

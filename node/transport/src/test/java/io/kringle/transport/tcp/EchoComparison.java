@@ -135,12 +135,11 @@ final class EchoComparison {
     /** Requests per second. */
     double measure() {
       result = new CompletableFuture<>();
-      client.execute(
-          () -> {
-            replies = 0;
-            began = System.nanoTime();
-            request(inFlight);
-          });
+      client.execute(() -> {
+        replies = 0;
+        began = System.nanoTime();
+        request(inFlight);
+      });
       return result.join();
     }
 

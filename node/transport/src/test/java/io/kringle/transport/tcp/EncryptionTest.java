@@ -179,11 +179,10 @@ class EncryptionTest {
     }
 
     assertThat(member.stats().refusedHandshakes()).isLessThan(25);
-    eventually(
-        () -> {
-          stranger.contact(member.endpoint(), new Numbered(0));
-          return member.stats().refusedHandshakes() > 1;
-        });
+    eventually(() -> {
+      stranger.contact(member.endpoint(), new Numbered(0));
+      return member.stats().refusedHandshakes() > 1;
+    });
   }
 
   @Test
@@ -257,11 +256,10 @@ class EncryptionTest {
     eventually(() -> a.count.get() + b.count.get() + c.count.get() == 3);
 
     var statement = ring.revoke(revoked.publicKey(), CLOCK.instant());
-    c.on(
-        transport -> {
-          transport.revoked(identification.revoke(List.of(statement)));
-          return true;
-        });
+    c.on(transport -> {
+      transport.revoked(identification.revoke(List.of(statement)));
+      return true;
+    });
 
     eventually(() -> !lost.unreachable.isEmpty());
     eventually(() -> !a.unreachable.isEmpty());

@@ -222,11 +222,10 @@ class HostilePeersTest {
   void timesOutFrameThatArrivesByteByByte() throws IOException {
     try (Socket socket = introduced()) {
       send(socket, Unpooled.buffer().writeInt(1_000_000));
-      eventually(
-          () -> {
-            drip(socket);
-            return node.unreachable.size() == 1;
-          });
+      eventually(() -> {
+        drip(socket);
+        return node.unreachable.size() == 1;
+      });
     }
     assertThat(node.unreachable.get(0).reason())
         .isEqualTo("timed out waiting for the rest of a partly received message");

@@ -71,11 +71,10 @@ class SideConnectionsTest {
     void attach(TestNode instance) {
       node = instance;
       nodes.add(instance);
-      instance.on(
-          transport -> {
-            sides.attach(transport);
-            return true;
-          });
+      instance.on(transport -> {
+        sides.attach(transport);
+        return true;
+      });
     }
 
     private ChannelHandler accept(Peer from) {
@@ -237,13 +236,12 @@ class SideConnectionsTest {
 
     first.close().syncUninterruptibly();
 
-    eventually(
-        () ->
-            await(
-                c.sides
-                    .dial(c.protocol, b.node.self(), c.handler())
-                    .handle((channel, refused) -> refused == null)
-                    .toCompletableFuture()));
+    eventually(() ->
+        await(
+            c.sides
+                .dial(c.protocol, b.node.self(), c.handler())
+                .handle((channel, refused) -> refused == null)
+                .toCompletableFuture()));
   }
 
   @Test

@@ -30,16 +30,15 @@ final class Tap implements AutoCloseable {
   }
 
   void forwardTo(Endpoint target) {
-    start(
-        () -> {
-          while (!server.isClosed()) {
-            Socket in = server.accept();
-            Socket out = new Socket(target.host(), target.port());
-            sockets.addAll(List.of(in, out));
-            start(() -> copy(in, out));
-            start(() -> copy(out, in));
-          }
-        });
+    start(() -> {
+      while (!server.isClosed()) {
+        Socket in = server.accept();
+        Socket out = new Socket(target.host(), target.port());
+        sockets.addAll(List.of(in, out));
+        start(() -> copy(in, out));
+        start(() -> copy(out, in));
+      }
+    });
   }
 
   private void copy(Socket from, Socket to) throws IOException {
@@ -63,14 +62,13 @@ final class Tap implements AutoCloseable {
 
   private static void start(Job job) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                job.run();
-              } catch (IOException closed) {
-                // The connection, or the test, has ended.
-              }
-            });
+        new Thread(() -> {
+          try {
+            job.run();
+          } catch (IOException closed) {
+            // The connection, or the test, has ended.
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }

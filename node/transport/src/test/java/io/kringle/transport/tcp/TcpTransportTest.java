@@ -88,13 +88,12 @@ class TcpTransportTest {
   void messagesArriveInOrder() {
     TestNode a = node("a");
     TestNode b = node("b");
-    a.on(
-        transport -> {
-          for (int i = 0; i < 50_000; i++) {
-            assertThat(transport.send(b.self(), new Numbered(i))).isTrue();
-          }
-          return true;
-        });
+    a.on(transport -> {
+      for (int i = 0; i < 50_000; i++) {
+        assertThat(transport.send(b.self(), new Numbered(i))).isTrue();
+      }
+      return true;
+    });
     eventually(() -> b.count.get() == 50_000);
     assertThat(b.numbers()).isEqualTo(IntStream.range(0, 50_000).boxed().toList());
     assertThat(a.stats().queuedBytes()).isZero();
@@ -127,20 +126,17 @@ class TcpTransportTest {
   }
 
   private static void sendMany(TestNode from, TestNode to, boolean known) {
-    from.within(
-        transport -> {
-          for (int i = 0; i < 100; i++) {
+    from.within(transport -> {
+      for (int i = 0; i < 100; i++) {
+        sendOne(transport, to, known, i);
+      }
+    });
+    from.loop.execute(() ->
+        from.within(transport -> {
+          for (int i = 100; i < 200; i++) {
             sendOne(transport, to, known, i);
           }
-        });
-    from.loop.execute(
-        () ->
-            from.within(
-                transport -> {
-                  for (int i = 100; i < 200; i++) {
-                    sendOne(transport, to, known, i);
-                  }
-                }));
+        }));
   }
 
   private static void sendOne(TcpTransport transport, TestNode to, boolean known, int number) {
@@ -176,12 +172,11 @@ class TcpTransportTest {
   void connectingToClosedPortFails() {
     TestNode a = node("a");
     Endpoint dead = TestNode.NOWHERE;
-    a.on(
-        transport -> {
-          transport.contact(dead, new Numbered(1));
-          transport.contact(dead, new Numbered(2));
-          return true;
-        });
+    a.on(transport -> {
+      transport.contact(dead, new Numbered(1));
+      transport.contact(dead, new Numbered(2));
+      return true;
+    });
     eventually(() -> a.contactFailed.size() == 1);
     assertThat(a.contactFailed.get(0).endpoint()).isEqualTo(dead);
     assertThat(a.contactFailed.get(0).reason()).contains("refused");
@@ -201,13 +196,12 @@ class TcpTransportTest {
   void aPeerThatCannotBeDialledIsUnreachableOnceForAllMessages() {
     TestNode a = node("a");
     Peer dead = new Peer(Id.ofKey("dead"), TestNode.NOWHERE, 1);
-    a.on(
-        transport -> {
-          for (int i = 0; i < 10; i++) {
-            transport.send(dead, new Numbered(i));
-          }
-          return true;
-        });
+    a.on(transport -> {
+      for (int i = 0; i < 10; i++) {
+        transport.send(dead, new Numbered(i));
+      }
+      return true;
+    });
     eventually(() -> !a.unreachable.isEmpty());
     assertThat(a.unreachable).hasSize(1);
     assertThat(a.unreachable.get(0).peer()).isEqualTo(dead);
@@ -335,14 +329,13 @@ class TcpTransportTest {
     TestNode b = node("b");
     Blob blob = new Blob(Bytes.of(new byte[1_000_000]));
     int taken =
-        a.on(
-            transport -> {
-              int count = 0;
-              while (transport.send(b.self(), blob)) {
-                count++;
-              }
-              return count;
-            });
+        a.on(transport -> {
+          int count = 0;
+          while (transport.send(b.self(), blob)) {
+            count++;
+          }
+          return count;
+        });
     assertThat(taken).isEqualTo(8);
     assertThat(a.stats().droppedFull()).isEqualTo(1);
     eventually(() -> b.count.get() == taken);
@@ -394,11 +387,10 @@ class TcpTransportTest {
     eventually(() -> hub.numbers().equals(List.of(1)));
     b.send(hub.self(), new Numbered(2));
     eventually(() -> hub.numbers().equals(List.of(1, 2)));
-    eventually(
-        () -> {
-          c.send(hub.self(), new Numbered(3));
-          return hub.numbers().contains(3);
-        });
+    eventually(() -> {
+      c.send(hub.self(), new Numbered(3));
+      return hub.numbers().contains(3);
+    });
     eventually(() -> a.stats().connections() == 0);
     assertThat(b.stats().connections()).isEqualTo(1);
     assertThat(a.unreachable).isEmpty();
@@ -445,13 +437,12 @@ class TcpTransportTest {
     TestNode b = node("b");
     a.send(b.self(), new Numbered(-1));
     eventually(() -> b.count.get() == 1);
-    a.on(
-        transport -> {
-          for (int i = 0; i < 1000; i++) {
-            transport.send(b.self(), new Blob(Bytes.of(new byte[5000])));
-          }
-          return transport.close();
-        });
+    a.on(transport -> {
+      for (int i = 0; i < 1000; i++) {
+        transport.send(b.self(), new Blob(Bytes.of(new byte[5000])));
+      }
+      return transport.close();
+    });
     a.close();
     eventually(() -> b.count.get() == 1001);
     assertThat(a.send(b.self(), new Numbered(1))).isFalse();
@@ -469,10 +460,9 @@ class TcpTransportTest {
   void bindRejectsSchemaWithoutTransportMessages() {
     KryoCodec codec = new KryoCodec(new Schema());
     TcpIdentity identity = new TcpIdentity(Id.ZERO, 1, Optional.empty(), TestNode.open());
-    assertThatThrownBy(
-            () ->
-                TcpTransport.bind(
-                    loops.next(), TestNode.config(), identity, Optional::empty, codec, null))
+    assertThatThrownBy(() ->
+            TcpTransport.bind(
+                loops.next(), TestNode.config(), identity, Optional::empty, codec, null))
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -293,11 +293,10 @@ final class TestNode implements Inbound, AutoCloseable {
 
   /** Has connections to these reserved. */
   void keep(Peer... peers) {
-    on(
-        transport -> {
-          transport.links().prefer(() -> List.of(peers), List::of);
-          return true;
-        });
+    on(transport -> {
+      transport.links().prefer(() -> List.of(peers), List::of);
+      return true;
+    });
   }
 
   <T> T on(Function<TcpTransport, T> step) {
@@ -324,12 +323,11 @@ final class TestNode implements Inbound, AutoCloseable {
 
   /** Has been of no ring, and is of this one from now on. */
   void enter(Id entered) {
-    on(
-        transport -> {
-          ring = Optional.of(entered);
-          transport.enteredRing();
-          return true;
-        });
+    on(transport -> {
+      ring = Optional.of(entered);
+      transport.enteredRing();
+      return true;
+    });
   }
 
   boolean send(Peer to, Message message) {
@@ -337,19 +335,17 @@ final class TestNode implements Inbound, AutoCloseable {
   }
 
   void contact(Endpoint to, Message message) {
-    on(
-        transport -> {
-          transport.contact(to, message);
-          return true;
-        });
+    on(transport -> {
+      transport.contact(to, message);
+      return true;
+    });
   }
 
   void lookBack(Endpoint before) {
-    on(
-        transport -> {
-          transport.probePreviousAddress(before);
-          return true;
-        });
+    on(transport -> {
+      transport.probePreviousAddress(before);
+      return true;
+    });
   }
 
   Peer self() {

@@ -68,11 +68,10 @@ class TokenHandshakeTest {
               loops.next(), config, new TcpIdentity(credentials.id(), 1, advertised, identity));
       nodes.add(transport);
       sides.register(protocol);
-      transport.on(
-          bound -> {
-            sides.attach(bound);
-            return true;
-          });
+      transport.on(bound -> {
+        sides.attach(bound);
+        return true;
+      });
     }
 
     private ChannelHandler handler() {

@@ -118,15 +118,14 @@ class TraversalTest {
     b.releasePunches();
     Blob ballast = new Blob(Bytes.of(new byte[100_000]));
     int[] sent = {1};
-    eventually(
-        () -> {
-          boolean isDone = a.pathTo(b).equals(Optional.of(PathKind.PUNCHED));
-          if (a.node.stats().queuedBytes() < 1_000_000) {
-            a.node.send(b.self(), ballast);
-          }
-          assertThat(a.node.send(b.self(), new Numbered(sent[0]++))).isTrue();
-          return isDone;
-        });
+    eventually(() -> {
+      boolean isDone = a.pathTo(b).equals(Optional.of(PathKind.PUNCHED));
+      if (a.node.stats().queuedBytes() < 1_000_000) {
+        a.node.send(b.self(), ballast);
+      }
+      assertThat(a.node.send(b.self(), new Numbered(sent[0]++))).isTrue();
+      return isDone;
+    });
 
     eventually(() -> b.node.numbers().size() == sent[0]);
     assertThat(b.node.numbers()).isEqualTo(IntStream.range(0, sent[0]).boxed().toList());
@@ -154,11 +153,10 @@ class TraversalTest {
     TraversingNode a = new TraversingNode(loops.next(), Endpoint::ofClient, List.of());
     TraversingNode b = new TraversingNode(loops.next(), Endpoint::ofClient, List.of());
     open.addAll(List.of(a.node, b.node));
-    a.node.on(
-        transport -> {
-          transport.links().hint(b.self().id(), List.of(a.node.endpoint(), b.node.endpoint()));
-          return transport.send(b.self(), new Secret(TEXT));
-        });
+    a.node.on(transport -> {
+      transport.links().hint(b.self().id(), List.of(a.node.endpoint(), b.node.endpoint()));
+      return transport.send(b.self(), new Secret(TEXT));
+    });
 
     eventually(() -> b.has(new Secret(TEXT)));
     assertThat(a.pathTo(b)).contains(PathKind.DIRECT);
@@ -186,10 +184,9 @@ class TraversalTest {
 
     relay.node.send(client.self(), new Secret(TEXT));
 
-    eventually(
-        () ->
-            client.has(new Secret(TEXT))
-                || relay.node.on(any -> relay.nat.stats().failedConnects()) > 0);
+    eventually(() ->
+        client.has(new Secret(TEXT))
+            || relay.node.on(any -> relay.nat.stats().failedConnects()) > 0);
     assertThat(client.has(new Secret(TEXT))).isTrue();
   }
 
@@ -245,14 +242,13 @@ class TraversalTest {
     Peer listening = new Peer(relay.self().id(), relay.node.endpoint(), 1);
     for (TestNode node : List.of(relay.node, entry, a.node, b.node)) {
       open.add(node);
-      node.on(
-          transport -> {
-            transport.tunnel(
-                List.of(entry.endpoint()),
-                (id, done) -> done.accept(Result.ok(listening)),
-                id -> false);
-            return true;
-          });
+      node.on(transport -> {
+        transport.tunnel(
+            List.of(entry.endpoint()),
+            (id, done) -> done.accept(Result.ok(listening)),
+            id -> false);
+        return true;
+      });
     }
     eventually(() -> b.node.on(any -> !b.nat.relays().isEmpty()));
 

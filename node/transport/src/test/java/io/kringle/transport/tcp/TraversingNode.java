@@ -61,14 +61,13 @@ final class TraversingNode implements World, RingView {
             Optional.of(TestNode.RING));
     NatConfig config = new NatConfig(PATIENCE, PATIENCE, pathTimeout, "auto", 10);
     nat = new NatTraversal(this, this, () -> members, config, RelayConfig.DEFAULT);
-    node.on(
-        transport -> {
-          node.nat = nat;
-          transport.traverse(nat, config, loop);
-          sides.attach(transport);
-          listeners.forEach(RingListener::joined);
-          return true;
-        });
+    node.on(transport -> {
+      node.nat = nat;
+      transport.traverse(nat, config, loop);
+      sides.attach(transport);
+      listeners.forEach(RingListener::joined);
+      return true;
+    });
   }
 
   boolean has(Message message) {
@@ -80,12 +79,11 @@ final class TraversingNode implements World, RingView {
   }
 
   void releasePunches() {
-    node.on(
-        transport -> {
-          punching = true;
-          punches.forEach(Runnable::run);
-          return true;
-        });
+    node.on(transport -> {
+      punching = true;
+      punches.forEach(Runnable::run);
+      return true;
+    });
   }
 
   @Override

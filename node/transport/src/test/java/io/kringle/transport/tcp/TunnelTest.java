@@ -61,11 +61,10 @@ class TunnelTest {
     TestNode node =
         TestNode.start(loops.next(), new TcpIdentity(id, 1, at, proof), Optional.of(ringId));
     open.add(0, node);
-    node.on(
-        transport -> {
-          transport.tunnel(seeds, (wanted, done) -> done.accept(find(wanted)), any -> false);
-          return true;
-        });
+    node.on(transport -> {
+      transport.tunnel(seeds, (wanted, done) -> done.accept(find(wanted)), any -> false);
+      return true;
+    });
     return node;
   }
 

@@ -78,15 +78,14 @@ public final class GroupMonitor {
     latest.stream()
         .sorted(Comparator.comparingLong(value).reversed())
         .limit(MAX_REPORTED)
-        .forEach(
-            group ->
-                metrics.series(
-                    name,
-                    value.applyAsLong(group),
-                    "topic",
-                    group.name().topic(),
-                    "group",
-                    group.name().group()));
+        .forEach(group ->
+            metrics.series(
+                name,
+                value.applyAsLong(group),
+                "topic",
+                group.name().topic(),
+                "group",
+                group.name().group()));
   }
 
   /** Reports the groups that had dead letters at the latest measurement. */
@@ -98,14 +97,13 @@ public final class GroupMonitor {
         Finding.DEAD_LETTERS,
         latest.stream()
             .filter(group -> group.deadLetters() > 0)
-            .map(
-                group ->
-                    form.formatted(
-                        Names.abbreviate(group.name().group()),
-                        Names.abbreviate(group.name().topic()),
-                        group.deadLetters(),
-                        group.deadLetters() == 1 ? "" : "s",
-                        Names.abbreviate(group.name().deadLetters())))
+            .map(group ->
+                form.formatted(
+                    Names.abbreviate(group.name().group()),
+                    Names.abbreviate(group.name().topic()),
+                    group.deadLetters(),
+                    group.deadLetters() == 1 ? "" : "s",
+                    Names.abbreviate(group.name().deadLetters())))
             .toList(),
         "topic list --prefix dead-letters/");
   }
@@ -136,12 +134,11 @@ public final class GroupMonitor {
   private Async<List<IndexEntry>> groups(String after, int pages, List<IndexEntry> found) {
     return index
         .allConsumers(after)
-        .then(
-            page -> {
-              found.addAll(TopicInspector.ofKind(Kind.GROUP, page));
-              boolean isLast = page.next().isEmpty() || pages == 1;
-              return isLast ? Async.of(found) : groups(page.next(), pages - 1, found);
-            });
+        .then(page -> {
+          found.addAll(TopicInspector.ofKind(Kind.GROUP, page));
+          boolean isLast = page.next().isEmpty() || pages == 1;
+          return isLast ? Async.of(found) : groups(page.next(), pages - 1, found);
+        });
   }
 
   /** A group that cannot be measured is left out, so that it does not hide the others. */

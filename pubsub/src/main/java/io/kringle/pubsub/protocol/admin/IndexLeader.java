@@ -38,11 +38,10 @@ record IndexLeader(ServiceContext context, Runnable onGroupUpdate) implements Se
         .query(ReadIndex.class, IndexLeader::page)
         .query(IndexMessage.ReadConsumers.class, (leader, read) -> leader.page(consumers(read)))
         .prefetch(context -> context.stored().page("", READ_BYTES), IndexLeader::prefetchItem)
-        .describedAs(
-            items ->
-                items.id().equals(TopicIndex.TOPICS)
-                    ? "the list of topics"
-                    : "the list of topic consumers")
+        .describedAs(items ->
+            items.id().equals(TopicIndex.TOPICS)
+                ? "the list of topics"
+                : "the list of topic consumers")
         .start(host);
   }
 

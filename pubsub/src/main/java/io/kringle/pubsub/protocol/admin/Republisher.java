@@ -37,11 +37,10 @@ public record Republisher(TopicsContext context, TopicOperations topics, TopicIn
   public Async<Optional<PublishResult>> republish(GroupName name, long number) {
     Republish request = new Republish(name, number);
     return (context.self().isClient() ? askMember(request) : runHere(request))
-        .map(
-            done ->
-                done.sequence() == 0
-                    ? Optional.empty()
-                    : Optional.of(new PublishResult(done.sequence(), done.subscribers())));
+        .map(done ->
+            done.sequence() == 0
+                ? Optional.empty()
+                : Optional.of(new PublishResult(done.sequence(), done.subscribers())));
   }
 
   private Async<Republished> askMember(Republish request) {
@@ -72,13 +71,12 @@ public record Republisher(TopicsContext context, TopicOperations topics, TopicIn
     long number = request.number();
     Async<List<TopicOperations.Event>> read =
         done -> topics.read(request.name().deadLetters(), Math.max(number, 1) - 1, done);
-    return read.then(
-        page ->
-            page.stream()
-                .filter(letter -> letter.sequence() == number)
-                .findFirst()
-                .map(letter -> publish(request, Envelope.annotate(letter.payload(), Bytes.EMPTY)))
-                .orElse(Async.of(new Republished(0, 0))));
+    return read.then(page ->
+        page.stream()
+            .filter(letter -> letter.sequence() == number)
+            .findFirst()
+            .map(letter -> publish(request, Envelope.annotate(letter.payload(), Bytes.EMPTY)))
+            .orElse(Async.of(new Republished(0, 0))));
   }
 
   /** The idempotency key makes a repeated request harmless. */

@@ -74,15 +74,13 @@ public final class TopicAdmin {
     Async<Boolean> deletion =
         inspector
             .summary(ledger)
-            .then(
-                summary ->
-                    trim(ledger, summary, summary.last() + 1)
-                        .then(cleared -> deleteConsumers(topic, ""))
-                        .then(
-                            deleted ->
-                                furthestBehind(topic, summary)
-                                    .map(entry -> deleteConsumer(entry, true).map(any -> true))
-                                    .orElse(Async.of(true))));
+            .then(summary ->
+                trim(ledger, summary, summary.last() + 1)
+                    .then(cleared -> deleteConsumers(topic, ""))
+                    .then(deleted ->
+                        furthestBehind(topic, summary)
+                            .map(entry -> deleteConsumer(entry, true).map(any -> true))
+                            .orElse(Async.of(true))));
     return inspector.describe(topic).then(status -> deletion.map(deleted -> status.isPresent()));
   }
 
@@ -108,13 +106,12 @@ public final class TopicAdmin {
   private Async<Boolean> deleteConsumers(String topic, String after) {
     return index
         .consumers(topic, after)
-        .then(
-            page ->
-                Async.all(
-                        page.entries(),
-                        TopicInspector.CONCURRENCY,
-                        entry -> deleteConsumer(entry, false))
-                    .map(deleted -> page.next()))
+        .then(page ->
+            Async.all(
+                    page.entries(),
+                    TopicInspector.CONCURRENCY,
+                    entry -> deleteConsumer(entry, false))
+                .map(deleted -> page.next()))
         .then(next -> next.isEmpty() ? Async.of(true) : deleteConsumers(topic, next));
   }
 
@@ -123,26 +120,22 @@ public final class TopicAdmin {
     String reason = "group %s has members; stop them, and delete it then";
     return inspector
         .summary(LedgerName.of(entry.topic()))
-        .then(
-            summary ->
-                deleteConsumer(
-                    entry, furthestBehind(entry.topic(), summary).equals(Optional.of(entry))))
-        .then(
-            result ->
-                result.isKept()
-                    ? done ->
-                        done.accept(
-                            Result.failed(
-                                Failure.Kind.REFUSED,
-                                reason.formatted(Names.abbreviate(entry.name()))))
-                    : Async.of(result.existed()));
+        .then(summary ->
+            deleteConsumer(
+                entry, furthestBehind(entry.topic(), summary).equals(Optional.of(entry))))
+        .then(result ->
+            result.isKept()
+                ? done ->
+                    done.accept(
+                        Result.failed(
+                            Failure.Kind.REFUSED, reason.formatted(Names.abbreviate(entry.name()))))
+                : Async.of(result.existed()));
   }
 
   private Async<ConsumerDeleted> deleteConsumer(IndexEntry entry, boolean hasBacklog) {
     return context
         .call(entry, new DeleteConsumer(entry, hasBacklog))
-        .then(
-            result ->
-                result.isKept() ? Async.of(result) : index.remove(entry).map(removed -> result));
+        .then(result ->
+            result.isKept() ? Async.of(result) : index.remove(entry).map(removed -> result));
   }
 }

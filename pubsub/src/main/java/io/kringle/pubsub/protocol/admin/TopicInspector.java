@@ -50,20 +50,19 @@ public final class TopicInspector {
       String prefix, String after, Predicate<String> isVisible, List<IndexEntry> before) {
     return index
         .topics(prefix, after)
-        .then(
-            page -> {
-              List<IndexEntry> found = new ArrayList<>(before);
-              page.entries().stream()
-                  .filter(entry -> isVisible.test(entry.topic()))
-                  .forEach(found::add);
-              int size = IndexMessage.PAGE_SIZE;
-              if (found.size() > size) {
-                return Async.of(new IndexPage(found.subList(0, size), found.get(size - 1).topic()));
-              }
-              return page.next().isEmpty()
-                  ? Async.of(new IndexPage(found, ""))
-                  : names(prefix, page.next(), isVisible, found);
-            });
+        .then(page -> {
+          List<IndexEntry> found = new ArrayList<>(before);
+          page.entries().stream()
+              .filter(entry -> isVisible.test(entry.topic()))
+              .forEach(found::add);
+          int size = IndexMessage.PAGE_SIZE;
+          if (found.size() > size) {
+            return Async.of(new IndexPage(found.subList(0, size), found.get(size - 1).topic()));
+          }
+          return page.next().isEmpty()
+              ? Async.of(new IndexPage(found, ""))
+              : names(prefix, page.next(), isVisible, found);
+        });
   }
 
   private Async<TopicPage> list(IndexPage names) {
@@ -90,20 +89,18 @@ public final class TopicInspector {
     Async<List<TopicStatus.Group>> allGroups =
         findAll(ofKind(Kind.GROUP, page), entry -> group(entry, messages));
     return findAll(ofKind(Kind.DURABLE, page), entry -> durable(entry, messages))
-        .then(
-            durables ->
-                allGroups.map(
-                    groups ->
-                        new TopicStatus(
-                            topic,
-                            messages.retention(),
-                            messages.first(),
-                            messages.last(),
-                            messages.bytes(),
-                            messages.audience(),
-                            sorted(durables, TopicStatus.Durable::name),
-                            sorted(groups, TopicStatus.Group::name),
-                            !page.next().isEmpty())));
+        .then(durables ->
+            allGroups.map(groups ->
+                new TopicStatus(
+                    topic,
+                    messages.retention(),
+                    messages.first(),
+                    messages.last(),
+                    messages.bytes(),
+                    messages.audience(),
+                    sorted(durables, TopicStatus.Durable::name),
+                    sorted(groups, TopicStatus.Group::name),
+                    !page.next().isEmpty())));
   }
 
   private static <T> List<T> sorted(List<T> consumers, Function<T, String> name) {
@@ -137,14 +134,13 @@ public final class TopicInspector {
 
   Async<Optional<TopicStatus.Group>> group(IndexEntry entry, Summary messages) {
     return deadLetters(new GroupName(entry.topic(), entry.name()))
-        .then(
-            dead ->
-                consumer(
-                    entry,
-                    messages,
-                    (offset, members) ->
-                        new TopicStatus.Group(
-                            entry.name(), offset.low(), lag(offset, messages), members, dead)));
+        .then(dead ->
+            consumer(
+                entry,
+                messages,
+                (offset, members) ->
+                    new TopicStatus.Group(
+                        entry.name(), offset.low(), lag(offset, messages), members, dead)));
   }
 
   /** A token for the topic may not cover a dead-letter topic whose name is a hash. */
@@ -152,10 +148,8 @@ public final class TopicInspector {
     Async<Long> count =
         summary(LedgerName.of(group.deadLetters())).map(dead -> dead.last() - dead.first() + 1);
     return done ->
-        count.start(
-            result ->
-                done.accept(
-                    result.hasFailed(Failure.Kind.PERMISSION_DENIED) ? Result.ok(0L) : result));
+        count.start(result ->
+            done.accept(result.hasFailed(Failure.Kind.PERMISSION_DENIED) ? Result.ok(0L) : result));
   }
 
   /** Describes a consumer from its offset and its number of members; empty if it has no offset. */
@@ -163,11 +157,10 @@ public final class TopicInspector {
       IndexEntry entry, Summary messages, BiFunction<CommittedOffset, Integer, T> status) {
     return context
         .call(entry, new ReadConsumer(entry))
-        .map(
-            state ->
-                state
-                    .offset()
-                    .map(offset -> status.apply(offset.in(messages.epochs()), state.members())));
+        .map(state ->
+            state
+                .offset()
+                .map(offset -> status.apply(offset.in(messages.epochs()), state.members())));
   }
 
   private static long lag(CommittedOffset offset, Summary messages) {

@@ -60,18 +60,16 @@ final class Reassembler {
         .context()
         .chunks()
         .read(source.topic(), item.payload())
-        .start(
-            result -> {
-              if (result instanceof Result.Ok<Optional<Bytes>> ok) {
-                isInFlight = false;
-                whole =
-                    ok.value()
-                        .map(bytes -> new NumberedMessage(item.sequence(), bytes, item.time()));
-                (whole.isPresent() ? here : gone).run();
-              } else {
-                source.context().after(RETRY_DELAY, () -> retry(again));
-              }
-            });
+        .start(result -> {
+          if (result instanceof Result.Ok<Optional<Bytes>> ok) {
+            isInFlight = false;
+            whole =
+                ok.value().map(bytes -> new NumberedMessage(item.sequence(), bytes, item.time()));
+            (whole.isPresent() ? here : gone).run();
+          } else {
+            source.context().after(RETRY_DELAY, () -> retry(again));
+          }
+        });
   }
 
   private void retry(Runnable again) {

@@ -40,11 +40,10 @@ public final class TopicPageReader {
         return context
             .chunks()
             .read(topic, item.payload())
-            .then(
-                whole -> {
-                  whole.ifPresent(payload -> add(item, payload));
-                  return readOn(items);
-                });
+            .then(whole -> {
+              whole.ifPresent(payload -> add(item, payload));
+              return readOn(items);
+            });
       }
       add(item, item.payload());
     }

@@ -50,12 +50,11 @@ public final class CommitValidator {
             summary -> {
               waiting.release(token, 0);
               done.accept(
-                  summary.then(
-                      topic ->
-                          hasReached(topic, commit)
-                              ? Result.ok(commit)
-                              : Result.failed(
-                                  Failure.Kind.REFUSED, "the topic has not reached this offset")));
+                  summary.then(topic ->
+                      hasReached(topic, commit)
+                          ? Result.ok(commit)
+                          : Result.failed(
+                              Failure.Kind.REFUSED, "the topic has not reached this offset")));
             });
   }
 

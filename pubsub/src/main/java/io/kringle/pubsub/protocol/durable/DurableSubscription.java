@@ -280,17 +280,16 @@ public final class DurableSubscription {
       LeaderRequest<R> request, Consumer<R> then, Runnable otherwise) {
     context
         .call(consumer, request)
-        .start(
-            result -> {
-              if (isClosed) {
-                return;
-              }
-              if (result instanceof Result.Failed<R> failed) {
-                onFailure(failed.failure(), otherwise);
-              } else if (result instanceof Result.Ok<R> ok) {
-                then.accept(ok.value());
-              }
-            });
+        .start(result -> {
+          if (isClosed) {
+            return;
+          }
+          if (result instanceof Result.Failed<R> failed) {
+            onFailure(failed.failure(), otherwise);
+          } else if (result instanceof Result.Ok<R> ok) {
+            then.accept(ok.value());
+          }
+        });
   }
 
   private void onFailure(Failure failure, Runnable retry) {

@@ -70,11 +70,10 @@ record DeadLetterTopic(
                 .ledgers()
                 .hold(LedgerName.of(name.deadLetters()), KEEP_ALL, context.ledgerTimeout(), done);
     return keep.then(hold -> hold.outcome() == Ledgers.HoldResult.Outcome.FULL ? NOT_KEPT : publish)
-        .map(
-            published -> {
-              context.counters().deadLetters++;
-              onAdded.accept(name);
-              return true;
-            });
+        .map(published -> {
+          context.counters().deadLetters++;
+          onAdded.accept(name);
+          return true;
+        });
   }
 }

@@ -271,15 +271,13 @@ public final class GroupDispatcher implements RelaySubscriber {
     members
         .find(from.id(), handled.member())
         .filter(member -> handled.epoch() == epochs.current())
-        .ifPresent(
-            member ->
-                service.guard(
-                    () -> {
-                      handled.sequences().stream()
-                          .filter(member.inFlight::containsKey)
-                          .forEach(sequence -> acknowledged(member, sequence));
-                      dispatch();
-                    }));
+        .ifPresent(member ->
+            service.guard(() -> {
+              handled.sequences().stream()
+                  .filter(member.inFlight::containsKey)
+                  .forEach(sequence -> acknowledged(member, sequence));
+              dispatch();
+            }));
   }
 
   private void acknowledged(Member member, long sequence) {
@@ -312,11 +310,10 @@ public final class GroupDispatcher implements RelaySubscriber {
     // Only a report tells whether a message has reached the handler.
     member
         .overdue(context.world().now())
-        .forEach(
-            sequence ->
-                failed(
-                    member,
-                    new FailureReason(sequence, "it was not acknowledged in time", false, false)));
+        .forEach(sequence ->
+            failed(
+                member,
+                new FailureReason(sequence, "it was not acknowledged in time", false, false)));
   }
 
   /**
@@ -394,9 +391,8 @@ public final class GroupDispatcher implements RelaySubscriber {
     List<Long> held = List.copyOf(member.inFlight.keySet());
     List<Long> begun = held.stream().filter(member.begun::contains).toList();
     (begun.isEmpty() ? held.stream().limit(1) : begun.stream())
-        .forEach(
-            sequence ->
-                failed(member, new FailureReason(sequence, "its member was lost", false, true)));
+        .forEach(sequence ->
+            failed(member, new FailureReason(sequence, "its member was lost", false, true)));
     held.forEach(sequence -> pending.revoke(sequence, member));
   }
 
@@ -447,12 +443,11 @@ public final class GroupDispatcher implements RelaySubscriber {
     if (message.failures >= member.attempts || message.isFinal) {
       message.isBusy = true;
       LastFailure last =
-          message.last.orElseGet(
-              () ->
-                  new LastFailure(
-                      context.world().wallClock(),
-                      "",
-                      "its last member had a higher maximum of attempts, and gave no reason"));
+          message.last.orElseGet(() ->
+              new LastFailure(
+                  context.world().wallClock(),
+                  "",
+                  "its last member had a higher maximum of attempts, and gave no reason"));
       deadLetters
           .add(numbered, epochs, message.failures, last)
           .start(
@@ -552,12 +547,8 @@ public final class GroupDispatcher implements RelaySubscriber {
     report.warnings(
         Finding.HANDLER_STALLED,
         members.stalled().stream()
-            .map(
-                member ->
-                    member
-                        + " finishes no message of "
-                        + name
-                        + "; take a thread dump, and restart it")
+            .map(member ->
+                member + " finishes no message of " + name + "; take a thread dump, and restart it")
             .toList());
     if (culprit != null && pending.contains(culprit) && LostWork.isCulprit(culprit.losses)) {
       report.action(

@@ -179,12 +179,11 @@ final class GroupProgress {
     isDirty = refusal.isPresent();
     context
         .items()
-        .whenCommitted(
-            () -> {
-              written = refusal.isEmpty() ? proposed : written;
-              context.after(MIN_WRITE_INTERVAL, this::again);
-              callbacks.forEach(each -> each.accept(refusal));
-            });
+        .whenCommitted(() -> {
+          written = refusal.isEmpty() ? proposed : written;
+          context.after(MIN_WRITE_INTERVAL, this::again);
+          callbacks.forEach(each -> each.accept(refusal));
+        });
   }
 
   private Optional<Failure> store(boolean isQuiet) {

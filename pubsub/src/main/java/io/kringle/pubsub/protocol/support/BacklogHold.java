@@ -163,15 +163,14 @@ public final class BacklogHold {
             offset.map(CommittedOffset::epoch).orElse(0));
     context
         .items()
-        .whenCommitted(
-            () ->
-                topics
-                    .ledgers()
-                    .hold(
-                        LedgerName.of(of.topic()),
-                        hold,
-                        topics.ledgerTimeout(),
-                        result -> context.guard(() -> answered(state, result, done))));
+        .whenCommitted(() ->
+            topics
+                .ledgers()
+                .hold(
+                    LedgerName.of(of.topic()),
+                    hold,
+                    topics.ledgerTimeout(),
+                    result -> context.guard(() -> answered(state, result, done))));
   }
 
   /**

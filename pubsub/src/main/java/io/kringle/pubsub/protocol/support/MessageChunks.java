@@ -74,14 +74,13 @@ public final class MessageChunks {
     Bytes manifest =
         new ChunkManifest(message.size(), ChunkManifest.checksumOf(message), upload).encode();
     addChunks(ledger, upload, message, 0)
-        .start(
-            stored -> {
-              if (stored instanceof Result.Failed<?> failed) {
-                ended.accept(notPublished(failed.failure()));
-              } else {
-                ledgers.append(ledger, item.uploaded(manifest, upload), timeout, ended);
-              }
-            });
+        .start(stored -> {
+          if (stored instanceof Result.Failed<?> failed) {
+            ended.accept(notPublished(failed.failure()));
+          } else {
+            ledgers.append(ledger, item.uploaded(manifest, upload), timeout, ended);
+          }
+        });
   }
 
   private Async<Integer> addChunks(LedgerName ledger, long upload, Bytes message, int number) {
@@ -90,13 +89,12 @@ public final class MessageChunks {
     }
     Bytes chunk = ChunkManifest.chunk(message, number);
     Async<Integer> add = done -> ledgers.addChunk(ledger, upload, number, chunk, timeout, done);
-    return add.then(
-        stored ->
-            stored == number + 1
-                ? addChunks(ledger, upload, message, stored)
-                : done ->
-                    done.accept(
-                        Result.failed(Failure.Kind.UNAVAILABLE, "the earlier ones have expired")));
+    return add.then(stored ->
+        stored == number + 1
+            ? addChunks(ledger, upload, message, stored)
+            : done ->
+                done.accept(
+                    Result.failed(Failure.Kind.UNAVAILABLE, "the earlier ones have expired")));
   }
 
   /** Without a manifest the message does not exist, whatever became of the chunk. */
@@ -124,15 +122,12 @@ public final class MessageChunks {
     boolean isFirst = !readers.containsKey(key);
     readers.computeIfAbsent(key, none -> new ArrayList<>()).add(done);
     if (isFirst) {
-      reads.submit(
-          release ->
-              readChunks(key, new byte[key.manifest().size()], 0)
-                  .start(
-                      whole -> {
-                        Objects.requireNonNull(readers.remove(key))
-                            .forEach(reader -> reader.accept(whole));
-                        release.run();
-                      }));
+      reads.submit(release ->
+          readChunks(key, new byte[key.manifest().size()], 0)
+              .start(whole -> {
+                Objects.requireNonNull(readers.remove(key)).forEach(reader -> reader.accept(whole));
+                release.run();
+              }));
     }
   }
 
@@ -146,15 +141,14 @@ public final class MessageChunks {
     }
     Async<Optional<Bytes>> read =
         done -> ledgers.readChunk(key.ledger(), manifest.upload(), number, timeout, done);
-    return read.then(
-        chunk -> {
-          if (chunk.isEmpty() || chunk.get().size() != manifest.chunkBytes(number)) {
-            return Async.of(Optional.empty());
-          }
-          byte[] bytes = chunk.get().array();
-          System.arraycopy(bytes, 0, message, number * ChunkManifest.CHUNK_BYTES, bytes.length);
-          return readChunks(key, message, number + 1);
-        });
+    return read.then(chunk -> {
+      if (chunk.isEmpty() || chunk.get().size() != manifest.chunkBytes(number)) {
+        return Async.of(Optional.empty());
+      }
+      byte[] bytes = chunk.get().array();
+      System.arraycopy(bytes, 0, message, number * ChunkManifest.CHUNK_BYTES, bytes.length);
+      return readChunks(key, message, number + 1);
+    });
   }
 
   public void checkInvariants() {

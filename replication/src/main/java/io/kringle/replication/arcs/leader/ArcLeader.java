@@ -162,14 +162,13 @@ public final class ArcLeader {
       return;
     }
     lease.use();
-    request.answer(
-        reply -> {
-          if (lease.isHeld() || reply instanceof ClientMessage.NotLeader) {
-            done.accept(reply);
-          } else {
-            readIndex(request, done);
-          }
-        });
+    request.answer(reply -> {
+      if (lease.isHeld() || reply instanceof ClientMessage.NotLeader) {
+        done.accept(reply);
+      } else {
+        readIndex(request, done);
+      }
+    });
   }
 
   /**

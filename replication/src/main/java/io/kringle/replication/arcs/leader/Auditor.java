@@ -152,16 +152,15 @@ final class Auditor {
     RepairMessage mismatch =
         new RepairMessage.DigestMismatch(
             replica.arc, replica.generation(), replica.term(), range.from(), range.to());
-    reports.forEach(
-        (id, digests) -> {
-          if (digests.get(part) != own) {
-            LOG.warn(
-                "The records of {} in {} differ from those of {}; requesting a repair",
-                id,
-                range,
-                replica);
-            replica.configuration().find(id).ifPresent(member -> node.send(member, mismatch));
-          }
-        });
+    reports.forEach((id, digests) -> {
+      if (digests.get(part) != own) {
+        LOG.warn(
+            "The records of {} in {} differ from those of {}; requesting a repair",
+            id,
+            range,
+            replica);
+        replica.configuration().find(id).ifPresent(member -> node.send(member, mismatch));
+      }
+    });
   }
 }

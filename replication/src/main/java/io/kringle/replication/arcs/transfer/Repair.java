@@ -134,23 +134,22 @@ public final class Repair {
     timer.cancel();
     List<Peer> others =
         replica.configuration().members().stream().filter(each -> !node.isGone(each)).toList();
-    damaged.ifPresent(
-        part -> {
-          Peer next = others.isEmpty() ? node.self() : others.get(nextSource++ % others.size());
-          if (!node.isSelf(next)) {
-            node.send(
-                next,
-                new RepairMessage.RepairRequest(
-                    replica.arc,
-                    replica.generation(),
-                    replica.term(),
-                    part.from(),
-                    part.to(),
-                    repaired,
-                    replica.applied()));
-          }
-          timer = node.world.after(TIMEOUT, this::onTimeout);
-        });
+    damaged.ifPresent(part -> {
+      Peer next = others.isEmpty() ? node.self() : others.get(nextSource++ % others.size());
+      if (!node.isSelf(next)) {
+        node.send(
+            next,
+            new RepairMessage.RepairRequest(
+                replica.arc,
+                replica.generation(),
+                replica.term(),
+                part.from(),
+                part.to(),
+                repaired,
+                replica.applied()));
+      }
+      timer = node.world.after(TIMEOUT, this::onTimeout);
+    });
   }
 
   private void onTimeout() {

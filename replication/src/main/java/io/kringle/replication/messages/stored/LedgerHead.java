@@ -198,10 +198,8 @@ public record LedgerHead(
     /** Returns a copy with a new or changed hold, and without the tombstones from before a time. */
     public Holds with(Hold changed, long keptSince) {
       List<Hold> next = new ArrayList<>(holds);
-      next.removeIf(
-          hold ->
-              hold.holder().equals(changed.holder())
-                  || (hold.isReleased() && hold.time() < keptSince));
+      next.removeIf(hold ->
+          hold.holder().equals(changed.holder()) || (hold.isReleased() && hold.time() < keptSince));
       next.add(changed);
       return new Holds(index, ledger, next);
     }
@@ -212,9 +210,8 @@ public record LedgerHead(
           index,
           ledger,
           holds.stream()
-              .map(
-                  it ->
-                      new Hold(it.holder(), it.generation(), Math.min(it.after(), last), it.time()))
+              .map(it ->
+                  new Hold(it.holder(), it.generation(), Math.min(it.after(), last), it.time()))
               .toList());
     }
 

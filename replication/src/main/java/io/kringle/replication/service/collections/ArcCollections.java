@@ -114,9 +114,8 @@ public final class ArcCollections {
     ItemPrefetcher items = key -> itemReader.get(collection, key);
     handlers
         .of(collection)
-        .filter(
-            handler ->
-                request.isEmpty() || handler.requestTypes().contains(request.get().getClass()))
+        .filter(handler ->
+            request.isEmpty() || handler.requestTypes().contains(request.get().getClass()))
         .ifPresent(handler -> handler.prefetch(collection, request, id, items));
   }
 
@@ -308,13 +307,12 @@ public final class ArcCollections {
               "a majority of the replicas is unreachable, so the change cannot be committed");
     }
 
-    handlers.changeReplica(
-        () -> {
-          int bytes = put(overlay, collection, change);
-          String payer = proposals.charge(demand, change.token(), 1, bytes);
-          proposals.await(
-              null, payer, bytes, () -> COMMITTED, reply -> done.accept(COMMITTED.equals(reply)));
-        });
+    handlers.changeReplica(() -> {
+      int bytes = put(overlay, collection, change);
+      String payer = proposals.charge(demand, change.token(), 1, bytes);
+      proposals.await(
+          null, payer, bytes, () -> COMMITTED, reply -> done.accept(COMMITTED.equals(reply)));
+    });
     return Optional.empty();
   }
 

@@ -70,9 +70,8 @@ final class CollectionLeader implements LeaderDuty {
     Consumer<Reply> ignored = rejection -> {};
     request
         .flatMap(known -> collections.preparation(id, known))
-        .ifPresent(
-            work ->
-                leader.inOrder(id, bytes, rows, () -> leader.admit(id, work, ignored), ignored));
+        .ifPresent(work ->
+            leader.inOrder(id, bytes, rows, () -> leader.admit(id, work, ignored), ignored));
     leader.inOrder(id, bytes, rows, start, done);
   }
 

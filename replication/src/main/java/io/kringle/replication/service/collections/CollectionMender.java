@@ -34,16 +34,15 @@ record CollectionMender(ReplicationContext node, CollectionHandlers handlers) {
     Set<Id> collections = new LinkedHashSet<>();
     node.storage
         .scanAll(range, Optional.empty(), CHUNK_BYTES)
-        .forEach(
-            row -> {
-              if (StorageKeys.isDisposable(row.id(), row.key())) {
-                batch.removeRecord(row.id(), row.key());
-              } else if (StorageKeys.keyOnCollection(row.key()).isPresent()) {
-                collections.add(row.id());
-              } else {
-                StorageKeys.keyOfOutdatedItem(row.key()).ifPresent(key -> restore(row, key, batch));
-              }
-            });
+        .forEach(row -> {
+          if (StorageKeys.isDisposable(row.id(), row.key())) {
+            batch.removeRecord(row.id(), row.key());
+          } else if (StorageKeys.keyOnCollection(row.key()).isPresent()) {
+            collections.add(row.id());
+          } else {
+            StorageKeys.keyOfOutdatedItem(row.key()).ifPresent(key -> restore(row, key, batch));
+          }
+        });
     collections.forEach(collection -> write(collection, changes(collection), batch));
   }
 
@@ -75,9 +74,8 @@ record CollectionMender(ReplicationContext node, CollectionHandlers handlers) {
   private Optional<Bytes> item(Id collection, String key) {
     return open(
         current(collection, key)
-            .or(
-                () ->
-                    node.storage.record(collection, StorageKeys.ofOutdatedItem(collection, key))));
+            .or(() ->
+                node.storage.record(collection, StorageKeys.ofOutdatedItem(collection, key))));
   }
 
   private Stream<Item> items(Id collection, String prefix) {
@@ -93,11 +91,10 @@ record CollectionMender(ReplicationContext node, CollectionHandlers handlers) {
     return node.storage
         .scanAll(new Arc(collection, collection.next()), Optional.of(after), CHUNK_BYTES)
         .takeWhile(row -> row.key().startsWith(after.key()))
-        .flatMap(
-            row ->
-                open(Optional.of(row.record()))
-                    .map(value -> new Item(row.key().substring(head.length()), value))
-                    .stream());
+        .flatMap(row ->
+            open(Optional.of(row.record()))
+                .map(value -> new Item(row.key().substring(head.length()), value))
+                .stream());
   }
 
   private Optional<Bytes> open(Optional<Bytes> row) {

@@ -225,11 +225,9 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
     return server.groups.all().stream()
         .map(group -> group.replica)
         .filter(Replica::isAlive)
-        .map(
-            here ->
-                new Placement(
-                    here.range(),
-                    here.configuration().members().stream().map(node::current).toList()))
+        .map(here ->
+            new Placement(
+                here.range(), here.configuration().members().stream().map(node::current).toList()))
         .toList();
   }
 

@@ -152,12 +152,11 @@ final class SuspensionTest {
   }
 
   private Result<Message> ask(Id collection, Message request) {
-    return await(
-        done ->
-            other()
-                .replication
-                .collections()
-                .request(collection, request, RequestOptions.within(LONG), done));
+    return await(done ->
+        other()
+            .replication
+            .collections()
+            .request(collection, request, RequestOptions.within(LONG), done));
   }
 
   private Result<Boolean> delete() {

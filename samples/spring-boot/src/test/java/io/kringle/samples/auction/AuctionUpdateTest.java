@@ -98,14 +98,13 @@ final class AuctionUpdateTest {
       Bid last = new Bid("ann", Await.join(bids));
       assertThat(lot(admin, 0).ask(new Auction.Close(), PATIENT).await().highest()).contains(last);
       Await.await()
-          .until(
-              () ->
-                  admin
-                      .store()
-                      .get(ShoppingCart.TYPE.storePrefix() + "ann")
-                      .await()
-                      .text()
-                      .isPresent());
+          .until(() ->
+              admin
+                  .store()
+                  .get(ShoppingCart.TYPE.storePrefix() + "ann")
+                  .await()
+                  .text()
+                  .isPresent());
     }
     assertThat(
             ChildApplication.run(
@@ -133,26 +132,23 @@ final class AuctionUpdateTest {
   private static void awaitHosts(Kringle client, String... names) {
     Await.await()
         .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () ->
-                assertThat(client.members().hosts().await())
-                    .hasSize(2)
-                    .allSatisfy(
-                        hosted ->
-                            assertThat(hosted.hosts())
-                                .extracting(HostedName.Host::name)
-                                .containsExactly(names)));
+        .untilAsserted(() ->
+            assertThat(client.members().hosts().await())
+                .hasSize(2)
+                .allSatisfy(hosted ->
+                    assertThat(hosted.hosts())
+                        .extracting(HostedName.Host::name)
+                        .containsExactly(names)));
   }
 
   private static void awaitHealth(Kringle client) {
     Await.await()
         .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () -> {
-              var ring = client.members().list().await();
-              assertThat(ring.reports()).hasSize(SERVERS.size());
-              assertThat(ring.health().state()).isEqualTo(RingHealth.State.OK);
-            });
+        .untilAsserted(() -> {
+          var ring = client.members().list().await();
+          assertThat(ring.reports()).hasSize(SERVERS.size());
+          assertThat(ring.health().state()).isEqualTo(RingHealth.State.OK);
+        });
   }
 
   private void initRing() throws IOException, InterruptedException {

@@ -47,10 +47,9 @@ final class ShopApplicationTest {
         await().until(() -> send(second, "GET", "/shipped/2", "").equals("bun"));
 
         await()
-            .untilAsserted(
-                () ->
-                    assertThat(send(second, "GET", "/actuator/health/kringle", ""))
-                        .contains("\"status\":\"UP\"", "\"problems\":["));
+            .untilAsserted(() ->
+                assertThat(send(second, "GET", "/actuator/health/kringle", ""))
+                    .contains("\"status\":\"UP\"", "\"problems\":["));
         assertThat(send(first, "GET", "/actuator/metrics/kringle.operation", ""))
             .contains(endpoint, "\"cache_get\"");
 

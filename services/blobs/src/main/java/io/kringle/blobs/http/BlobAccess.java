@@ -23,9 +23,8 @@ record BlobAccess(Request request, Role role) {
         request
             .caller()
             .keyDenial(role, name.orElse(""))
-            .map(
-                denial ->
-                    denial + "; it can use a blob only through a name with a permitted prefix"));
+            .map(denial ->
+                denial + "; it can use a blob only through a name with a permitted prefix"));
   }
 
   /**
@@ -41,23 +40,21 @@ record BlobAccess(Request request, Role role) {
         .node()
         .blobs()
         .info(blob)
-        .exceptionallyCompose(
-            thrown -> {
-              // A restricted token does not learn which ids exist.
-              if (isId
-                  && ProblemException.unwrap(thrown) instanceof KringleException failure
-                  && failure.kind() == KringleException.Kind.NOT_FOUND) {
-                require(Optional.empty());
-              }
-              return CompletableFuture.failedFuture(thrown);
-            })
-        .thenApply(
-            info -> {
-              if (isId && visibleNames(info).isEmpty()) {
-                require(Optional.empty());
-              }
-              return info;
-            });
+        .exceptionallyCompose(thrown -> {
+          // A restricted token does not learn which ids exist.
+          if (isId
+              && ProblemException.unwrap(thrown) instanceof KringleException failure
+              && failure.kind() == KringleException.Kind.NOT_FOUND) {
+            require(Optional.empty());
+          }
+          return CompletableFuture.failedFuture(thrown);
+        })
+        .thenApply(info -> {
+          if (isId && visibleNames(info).isEmpty()) {
+            require(Optional.empty());
+          }
+          return info;
+        });
   }
 
   /** Describes a blob without the names that the caller may not see. */

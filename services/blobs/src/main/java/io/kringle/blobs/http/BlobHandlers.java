@@ -31,10 +31,8 @@ final class BlobHandlers {
     return ok(
         request
             .after(request.node().blobs().list(after, limit))
-            .thenApply(
-                page ->
-                    new BlobPage(
-                        page.blobs().stream().map(access::describe).toList(), page.next())));
+            .thenApply(page ->
+                new BlobPage(page.blobs().stream().map(access::describe).toList(), page.next())));
   }
 
   static CompletionStage<Response> status(Request request, String blob) {
@@ -60,10 +58,8 @@ final class BlobHandlers {
     String id = request.query().text("id").orElseThrow(() -> badRequest("id is required"));
     return new BlobAccess(request, WRITE)
         .find(id)
-        .thenCompose(
-            blob ->
-                request.charging(
-                    "blobs/" + name, () -> move(request, name, Optional.of(blob.id()))));
+        .thenCompose(blob ->
+            request.charging("blobs/" + name, () -> move(request, name, Optional.of(blob.id()))));
   }
 
   static CompletionStage<Response> deleteName(Request request, String name) {
@@ -78,18 +74,16 @@ final class BlobHandlers {
             ? CompletableFuture.completedFuture(given.filter(text -> !text.isEmpty()))
             : blobs.resolve(name);
     return expected
-        .thenCompose(
-            old -> {
-              if (old.isEmpty() && id.isEmpty()) {
-                throw new ProblemException(404, missing(name));
-              }
-              return blobs.compareAndSetName(name, old, id);
-            })
-        .thenApply(
-            isMoved ->
-                isMoved
-                    ? Response.of(204)
-                    : problem(409, "the name '" + name + "' has changed; read it again"));
+        .thenCompose(old -> {
+          if (old.isEmpty() && id.isEmpty()) {
+            throw new ProblemException(404, missing(name));
+          }
+          return blobs.compareAndSetName(name, old, id);
+        })
+        .thenApply(isMoved ->
+            isMoved
+                ? Response.of(204)
+                : problem(409, "the name '" + name + "' has changed; read it again"));
   }
 
   private static String missing(String name) {

@@ -84,10 +84,9 @@ public final class BlobRoutes implements RouteProvider {
             .to(BlobHandlers::status),
         delete("deleteBlob", BlobPaths.BLOB, WRITE, "deletes a blob and all its names")
             .statuses(204, 404)
-            .to(
-                (request, blob) ->
-                    noContentOr404(
-                        request.node().blobs().delete(blob), "there is no blob '" + blob + "'")),
+            .to((request, blob) ->
+                noContentOr404(
+                    request.node().blobs().delete(blob), "there is no blob '" + blob + "'")),
         put("pinBlob", BlobPaths.PIN, ADMIN, "downloads a blob to this node, and keeps it there")
             .longRunning()
             .statuses(204, 404, 422, 507)

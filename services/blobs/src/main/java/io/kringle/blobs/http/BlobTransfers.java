@@ -85,11 +85,10 @@ final class BlobTransfers {
                 () -> UploadStream.pipe(request, body -> blobs.put(upload.limit(body), options))))
         .whenComplete((blob, failure) -> upload.close())
         .whenComplete((blob, failure) -> release.run())
-        .thenApply(
-            blob ->
-                json(201, access.describe(blob))
-                    .header("ETag", tag(blob))
-                    .header("Location", BlobPaths.BLOBS + "/" + blob.id()));
+        .thenApply(blob ->
+            json(201, access.describe(blob))
+                .header("ETag", tag(blob))
+                .header("Location", BlobPaths.BLOBS + "/" + blob.id()));
   }
 
   private static BlobOptions options(Request request) {
@@ -105,16 +104,14 @@ final class BlobTransfers {
   static CompletionStage<Response> download(Request request, String blob) {
     return request
         .after(new BlobAccess(request, READ).find(blob))
-        .thenCompose(
-            info ->
-                content(request, info)
-                    .thenApply(
-                        response ->
-                            response
-                                .header("ETag", tag(info))
-                                .header("Accept-Ranges", "bytes")
-                                .header("Cache-Control", "private, no-cache")
-                                .header("Content-Disposition", "attachment")));
+        .thenCompose(info ->
+            content(request, info)
+                .thenApply(response ->
+                    response
+                        .header("ETag", tag(info))
+                        .header("Accept-Ranges", "bytes")
+                        .header("Cache-Control", "private, no-cache")
+                        .header("Content-Disposition", "attachment")));
   }
 
   /** Evaluates the conditions in the order of RFC 9110, section 13.2.2. */
@@ -142,12 +139,11 @@ final class BlobTransfers {
             request.node().blobs().read(blob.id(), part.offset(), part.length()),
             part.length(),
             release)
-        .thenApply(
-            body ->
-                range.isEmpty()
-                    ? Response.of(200, TYPE, part.length(), body)
-                    : Response.of(206, TYPE, part.length(), body)
-                        .header("Content-Range", part.contentRange(blob.length())));
+        .thenApply(body ->
+            range.isEmpty()
+                ? Response.of(200, TYPE, part.length(), body)
+                : Response.of(206, TYPE, part.length(), body)
+                    .header("Content-Range", part.contentRange(blob.length())));
   }
 
   private static String tag(BlobInfo blob) {
@@ -169,15 +165,14 @@ final class BlobTransfers {
     request
         .after(
             tag.isPresent() ? blobs.distribute(blob.id(), tag.get()) : blobs.distribute(blob.id()))
-        .whenComplete(
-            (deliveries, failure) -> {
-              if (failure == null) {
-                report(blob, deliveries, events);
-              } else {
-                events.offer(event(BlobJson.ERROR, ProblemException.of(failure).json()));
-              }
-              events.end();
-            });
+        .whenComplete((deliveries, failure) -> {
+          if (failure == null) {
+            report(blob, deliveries, events);
+          } else {
+            events.offer(event(BlobJson.ERROR, ProblemException.of(failure).json()));
+          }
+          events.end();
+        });
     return EventStream.response(request, new byte[0], events, slot::release);
   }
 

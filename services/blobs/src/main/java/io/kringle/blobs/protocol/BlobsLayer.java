@@ -84,11 +84,10 @@ public final class BlobsLayer implements Layer, RingListener {
   public Async<Boolean> delete(String blob) {
     Async<Boolean> deletion = catalog.delete(blob);
     return done ->
-        deletion.start(
-            result -> {
-              reportChanges();
-              done.accept(result);
-            });
+        deletion.start(result -> {
+          reportChanges();
+          done.accept(result);
+        });
   }
 
   /** Makes this node report the changes of its copies to the catalog now. */

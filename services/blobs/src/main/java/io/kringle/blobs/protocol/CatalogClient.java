@@ -72,12 +72,11 @@ public final class CatalogClient {
   Async<Optional<Found>> find(String blob) {
     return done ->
         lookup(blob)
-            .start(
-                result ->
-                    done.accept(
-                        result.hasFailed(Failure.Kind.NOT_FOUND)
-                            ? Result.ok(Optional.empty())
-                            : result.map(Optional::of)));
+            .start(result ->
+                done.accept(
+                    result.hasFailed(Failure.Kind.NOT_FOUND)
+                        ? Result.ok(Optional.empty())
+                        : result.map(Optional::of)));
   }
 
   /** Finds a blob by id or name. */
@@ -87,11 +86,10 @@ public final class CatalogClient {
 
   private Async<Found> lookup(BlobMessage.Lookup lookup) {
     return query(CatalogShards.of(lookup.blob()), lookup, TIMEOUT)
-        .map(
-            found -> {
-              sources.putNewest(found.entry().id(), new Sources(found.sources(), world.now()));
-              return found;
-            });
+        .map(found -> {
+          sources.putNewest(found.entry().id(), new Sources(found.sources(), world.now()));
+          return found;
+        });
   }
 
   /** Fetches a manifest, also that of a running put, and verifies it against the id. */
@@ -102,10 +100,8 @@ public final class CatalogClient {
   /** Like {@link #manifest(BlobId)}, and tells the next step whether the blob is visible. */
   <T> Async<T> manifest(BlobId id, BiFunction<Manifest, Boolean, Async<T>> next) {
     return lookup(new BlobMessage.Lookup(self.get(), id.hex(), true, true))
-        .then(
-            found ->
-                verify(id, found)
-                    .then(manifest -> next.apply(manifest, found.entry().isPublished())));
+        .then(found ->
+            verify(id, found).then(manifest -> next.apply(manifest, found.entry().isPublished())));
   }
 
   private static Async<Manifest> verify(BlobId id, Found found) {
@@ -146,13 +142,12 @@ public final class CatalogClient {
   /** Also refreshes the name's earlier blob, so that the caller sees the move there at once. */
   Async<Boolean> move(MoveName move) {
     return send(move)
-        .then(
-            state ->
-                state
-                    .id()
-                    .filter(id -> state.isMoved() && !state.id().equals(move.target()))
-                    .map(earlier -> refresh(earlier, move.name()).map(any -> true))
-                    .orElse(Async.of(state.isMoved())));
+        .then(state ->
+            state
+                .id()
+                .filter(id -> state.isMoved() && !state.id().equals(move.target()))
+                .map(earlier -> refresh(earlier, move.name()).map(any -> true))
+                .orElse(Async.of(state.isMoved())));
   }
 
   private Async<NameState> send(MoveName move) {
@@ -211,14 +206,13 @@ public final class CatalogClient {
   private Async<Boolean> delete(BlobId id, int attempts) {
     return done ->
         request(id, new BlobMessage.Delete(id))
-            .start(
-                result -> {
-                  if (result.hasFailed(Failure.Kind.REFUSED) && attempts > 1) {
-                    removeNames(id).then(removed -> delete(id, attempts - 1)).start(done);
-                  } else {
-                    done.accept(result.map(Outcome::isApplied));
-                  }
-                });
+            .start(result -> {
+              if (result.hasFailed(Failure.Kind.REFUSED) && attempts > 1) {
+                removeNames(id).then(removed -> delete(id, attempts - 1)).start(done);
+              } else {
+                done.accept(result.map(Outcome::isApplied));
+              }
+            });
   }
 
   private Async<List<Outcome>> removeNames(BlobId id) {
@@ -230,11 +224,10 @@ public final class CatalogClient {
   private Async<Outcome> removeName(BlobId id, String name) {
     return send(new MoveName(name, true, Optional.of(id), Optional.empty()))
         .then(state -> refresh(id, name))
-        .then(
-            result ->
-                result.hasFailed(Failure.Kind.NOT_FOUND)
-                    ? Async.of(new Outcome(false))
-                    : done -> done.accept(result));
+        .then(result ->
+            result.hasFailed(Failure.Kind.NOT_FOUND)
+                ? Async.of(new Outcome(false))
+                : done -> done.accept(result));
   }
 
   <R extends Message> Async<R> request(BlobId id, LeaderRequest<R> request) {
@@ -267,11 +260,10 @@ public final class CatalogClient {
 
   static <T> Async<T> replacing(Failure.Kind kind, Failure.Kind by, Async<T> operation) {
     return done ->
-        operation.start(
-            result ->
-                done.accept(
-                    result instanceof Result.Failed<T> failed && failed.failure().kind() == kind
-                        ? Result.failed(by, failed.failure().message())
-                        : result));
+        operation.start(result ->
+            done.accept(
+                result instanceof Result.Failed<T> failed && failed.failure().kind() == kind
+                    ? Result.failed(by, failed.failure().message())
+                    : result));
   }
 }

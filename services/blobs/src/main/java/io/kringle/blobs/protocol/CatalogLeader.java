@@ -243,11 +243,10 @@ final class CatalogLeader implements ServiceState {
       supervisor
           .candidates(put.id())
           .flatMap(nearby -> supervisor.placement(put.id()).obstacle(entry, put, nearby))
-          .ifPresent(
-              failure -> {
-                open.complete(Result.failed(failure));
-                endPut(entry, Optional.of(failure));
-              });
+          .ifPresent(failure -> {
+            open.complete(Result.failed(failure));
+            endPut(entry, Optional.of(failure));
+          });
     }
   }
 

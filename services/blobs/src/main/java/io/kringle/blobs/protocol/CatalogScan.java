@@ -59,11 +59,10 @@ record CatalogScan(
 
   private Async<Part> extend(Part head, List<Integer> stripes) {
     return Async.all(stripes, stripes.size(), at -> stripe(at, head.room()))
-        .map(
-            parts -> {
-              parts.forEach(next -> head.append(next.blobs, next.hasMore));
-              return head;
-            });
+        .map(parts -> {
+          parts.forEach(next -> head.append(next.blobs, next.hasMore));
+          return head;
+        });
   }
 
   private Async<Part> stripe(int first, int limit) {
@@ -75,11 +74,10 @@ record CatalogScan(
   private Async<Integer> read(int first, int last, Part part) {
     return request
         .apply(first, new BlobMessage.ListBlobs(after, part.room(), last))
-        .map(
-            listing -> {
-              part.append(listing.entries(), listing.hasMore());
-              return part.hasMore ? last : listing.lastShard();
-            });
+        .map(listing -> {
+          part.append(listing.entries(), listing.hasMore());
+          return part.hasMore ? last : listing.lastShard();
+        });
   }
 
   private static BlobPage toPage(Part part) {

@@ -163,12 +163,11 @@ final class CatalogServer {
     BitSet batch = new BitSet();
     due.stream().limit(MAX_SHARDS_PER_STEP).forEach(batch::set);
     due.andNot(batch);
-    forEach(
-        leader -> {
-          if (batch.get(leader.shard())) {
-            leader.supervisor.reviewUnsettled(share);
-          }
-        });
+    forEach(leader -> {
+      if (batch.get(leader.shard())) {
+        leader.supervisor.reviewUnsettled(share);
+      }
+    });
     if (!due.isEmpty()) {
       node.world().after(STEP_PAUSE, () -> review(due, share));
       return;
@@ -185,11 +184,10 @@ final class CatalogServer {
 
   /** Runs an action for each loaded shard, so that an exception suspends only that shard. */
   private void forEach(Consumer<CatalogLeader> action) {
-    leaders.map(
-        leader -> {
-          action.accept(leader);
-          return true;
-        });
+    leaders.map(leader -> {
+      action.accept(leader);
+      return true;
+    });
   }
 
   private void resigned() {

@@ -181,12 +181,11 @@ final class CopyPlacement {
   private void forgive(boolean isLastResort) {
     passedOver
         .values()
-        .removeIf(
-            each -> {
-              boolean isSoon = isLastResort && !each.is(CopyState.NO_SPACE);
-              return !(isPutting() && each.is(CopyState.FAILED))
-                  && age(each) > (isSoon ? RESPONSE_TIMEOUT : config.repairDelay().toNanos());
-            });
+        .removeIf(each -> {
+          boolean isSoon = isLastResort && !each.is(CopyState.NO_SPACE);
+          return !(isPutting() && each.is(CopyState.FAILED))
+              && age(each) > (isSoon ? RESPONSE_TIMEOUT : config.repairDelay().toNanos());
+        });
   }
 
   Holder newHolder(Peer node, boolean wasComplete) {

@@ -143,20 +143,18 @@ final class CopyReporter {
       catalog.report(shard, report).start(done);
       return;
     }
-    reports.submit(
-        release -> {
-          Alarm slot = new Alarm(world, release);
-          slot.within(SLOT_TIME);
-          catalog
-              .report(shard, report)
-              .start(
-                  result -> {
-                    if (slot.isSet()) {
-                      slot.within(Duration.ZERO);
-                    }
-                    done.accept(result);
-                  });
-        });
+    reports.submit(release -> {
+      Alarm slot = new Alarm(world, release);
+      slot.within(SLOT_TIME);
+      catalog
+          .report(shard, report)
+          .start(result -> {
+            if (slot.isSet()) {
+              slot.within(Duration.ZERO);
+            }
+            done.accept(result);
+          });
+    });
   }
 
   /** Reports the changes of the disk now. */

@@ -104,11 +104,10 @@ final class CopyShares {
       }
       begunBytes += missing;
       return done ->
-          download.start(
-              result -> {
-                endedBytes += missing;
-                done.accept(result);
-              });
+          download.start(result -> {
+            endedBytes += missing;
+            done.accept(result);
+          });
     }
   }
 
@@ -125,10 +124,9 @@ final class CopyShares {
         .max(Map.Entry.comparingByValue())
         .flatMap(most -> shareOf(most.getKey(), most.getValue()).largest())
         .filter(FairShare.Largest::isNearShare)
-        .map(
-            most ->
-                ("the token %s holds the most of this node's space for blobs, %d %%, so its puts"
-                        + " are rejected first: delete blobs, or add space")
-                    .formatted(most.user(), most.percent()));
+        .map(most ->
+            ("the token %s holds the most of this node's space for blobs, %d %%, so its puts"
+                    + " are rejected first: delete blobs, or add space")
+                .formatted(most.user(), most.percent()));
   }
 }

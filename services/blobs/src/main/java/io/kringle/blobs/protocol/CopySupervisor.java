@@ -192,17 +192,16 @@ final class CopySupervisor {
               new BlobMessage.FindCandidates(),
               AskOptions.DEFAULT,
               response ->
-                  context.guard(
-                      () -> {
-                        // Without a response, this node's neighbours serve as well.
-                        PlacementCandidates nearby =
-                            TrackerService.peers(response)
-                                .map(named -> new PlacementCandidates(named.peers(), named.zones()))
-                                .orElseGet(() -> PlacementCandidates.around(key, node.ring()));
-                        candidates.put(id, Optional.of(nearby));
-                        context.after(CANDIDATES_LIFETIME, () -> candidates.remove(id));
-                        review(id);
-                      }));
+                  context.guard(() -> {
+                    // Without a response, this node's neighbours serve as well.
+                    PlacementCandidates nearby =
+                        TrackerService.peers(response)
+                            .map(named -> new PlacementCandidates(named.peers(), named.zones()))
+                            .orElseGet(() -> PlacementCandidates.around(key, node.ring()));
+                    candidates.put(id, Optional.of(nearby));
+                    context.after(CANDIDATES_LIFETIME, () -> candidates.remove(id));
+                    review(id);
+                  }));
     }
     return candidates.getOrDefault(id, Optional.empty());
   }

@@ -116,15 +116,12 @@ final class Duties {
   /** Starts the downloads that are due, and returns the lines of a report on all assignments. */
   List<Copy> advance(Map<BlobId, LocalCopy> local) {
     List<Copy> lines = new ArrayList<>();
-    duties.forEach(
-        (id, duty) -> {
-          Optional<LocalCopy> whole =
-              Optional.ofNullable(local.get(id)).filter(LocalCopy::isComplete);
-          advance(duty, whole);
-          boolean isSyncing = duty.state == CopyState.PARTIAL && whole.isPresent();
-          lines.add(
-              new Copy(id, duty.assignment.ticket(), isSyncing ? CopyState.SYNCING : duty.state));
-        });
+    duties.forEach((id, duty) -> {
+      Optional<LocalCopy> whole = Optional.ofNullable(local.get(id)).filter(LocalCopy::isComplete);
+      advance(duty, whole);
+      boolean isSyncing = duty.state == CopyState.PARTIAL && whole.isPresent();
+      lines.add(new Copy(id, duty.assignment.ticket(), isSyncing ? CopyState.SYNCING : duty.state));
+    });
     return lines;
   }
 
@@ -158,14 +155,13 @@ final class Duties {
       end.run();
       return;
     }
-    work.start(
-        result -> {
-          duty.isFetching = false;
-          duty.endedAt = world.now();
-          duty.state = result.fold(stored -> CopyState.COMPLETE, this::stateAfter);
-          end.run();
-          onProgress.run();
-        });
+    work.start(result -> {
+      duty.isFetching = false;
+      duty.endedAt = world.now();
+      duty.state = result.fold(stored -> CopyState.COMPLETE, this::stateAfter);
+      end.run();
+      onProgress.run();
+    });
   }
 
   /** Does not create a copy again that was released or deleted while the duty waited. */
@@ -189,16 +185,14 @@ final class Duties {
     if (copy.isPinned() && !copy.isComplete() && !contains(id) && pinnedDownloads.add(id)) {
       limits
           .pins()
-          .submit(
-              end ->
-                  catalog
-                      .manifest(id)
-                      .then(manifest -> store.fetch(manifest, false))
-                      .start(
-                          result -> {
-                            pinnedDownloads.remove(id);
-                            end.run();
-                          }));
+          .submit(end ->
+              catalog
+                  .manifest(id)
+                  .then(manifest -> store.fetch(manifest, false))
+                  .start(result -> {
+                    pinnedDownloads.remove(id);
+                    end.run();
+                  }));
     }
   }
 }

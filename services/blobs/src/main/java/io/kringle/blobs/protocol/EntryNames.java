@@ -96,15 +96,12 @@ final class EntryNames {
   private void read(BlobId id, String name, String token, Consumer<Result<Outcome>> done) {
     catalog
         .readForLeader(name)
-        .start(
-            result ->
-                context.guard(
-                    () -> {
-                      done.accept(
-                          result.then(
-                              state -> list(id, name, token, state.id().equals(Optional.of(id)))));
-                      release(id);
-                    }));
+        .start(result ->
+            context.guard(() -> {
+              done.accept(
+                  result.then(state -> list(id, name, token, state.id().equals(Optional.of(id)))));
+              release(id);
+            }));
   }
 
   private Result<Outcome> list(BlobId id, String name, String token, boolean isListed) {

@@ -43,9 +43,8 @@ final class Heartbeats {
       owner
           .catalog
           .heartbeat(shards.get(0), sent)
-          .start(
-              result ->
-                  result.ifOkOrElse(ack -> acknowledged(shards, sent, ack), any -> failed(shards)));
+          .start(result ->
+              result.ifOkOrElse(ack -> acknowledged(shards, sent, ack), any -> failed(shards)));
     }
   }
 

@@ -154,21 +154,18 @@ final class NameTable {
         .filter(name -> !refreshing.contains(name))
         .limit(MAX_CONCURRENT_NAMES - refreshing.size())
         .toList()
-        .forEach(
-            name -> {
-              waiting.remove(name);
-              refreshing.add(name);
-              whenLoaded(name, () -> refresh(get(name)));
-            });
+        .forEach(name -> {
+          waiting.remove(name);
+          refreshing.add(name);
+          whenLoaded(name, () -> refresh(get(name)));
+        });
   }
 
   private void refresh(Name name) {
     List<BlobId> stale = name.staleEntries();
     Async.all(stale, stale.size() + 1, id -> catalog.refresh(id, name.name()))
-        .start(
-            all ->
-                whenLoaded(
-                    name.name(), () -> all.proceed(never -> {}, each -> refreshed(name, each))));
+        .start(all ->
+            whenLoaded(name.name(), () -> all.proceed(never -> {}, each -> refreshed(name, each))));
   }
 
   /** Takes in the results for the stale entries, unless the name has changed meanwhile. */

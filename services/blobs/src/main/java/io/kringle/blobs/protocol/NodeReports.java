@@ -102,12 +102,11 @@ final class NodeReports {
   /** Returns whether a node's report confirms its copies now, and the node intends to stay. */
   boolean isConfirming(Id node) {
     return of(node)
-        .filter(
-            each ->
-                nodes.isCurrent(each.heardAt)
-                    && !nodes.wasUnreachableSince(each.node, each.heardAt)
-                    && !nodes.isGone(each.node)
-                    && nodes.stays(each.node))
+        .filter(each ->
+            nodes.isCurrent(each.heardAt)
+                && !nodes.wasUnreachableSince(each.node, each.heardAt)
+                && !nodes.isGone(each.node)
+                && nodes.stays(each.node))
         .isPresent();
   }
 

@@ -45,21 +45,18 @@ public record PutClient(LayerContext node, CatalogClient catalog, RemoteCopies r
         .then(found -> establish(put, found))
         .then(found -> name(put, expected, found))
         .map(Found::toInfo)
-        .start(
-            result -> {
-              if (result.hasFailed(Failure.Kind.NOT_FOUND)) {
-                // The blob was deleted meanwhile, or a new leader needs to see the manifest.
-                store(begin, expected, done);
-                return;
-              }
-              if (!result.isOk()) {
-                // If this request fails too, the entry expires.
-                catalog
-                    .request(put.id(), new BlobMessage.AwaitCopies(put, true))
-                    .start(freed -> {});
-              }
-              done.accept(result);
-            });
+        .start(result -> {
+          if (result.hasFailed(Failure.Kind.NOT_FOUND)) {
+            // The blob was deleted meanwhile, or a new leader needs to see the manifest.
+            store(begin, expected, done);
+            return;
+          }
+          if (!result.isOk()) {
+            // If this request fails too, the entry expires.
+            catalog.request(put.id(), new BlobMessage.AwaitCopies(put, true)).start(freed -> {});
+          }
+          done.accept(result);
+        });
   }
 
   private Async<Boolean> checkName(Put put, Optional<BlobId> expected) {
@@ -68,11 +65,10 @@ public record PutClient(LayerContext node, CatalogClient catalog, RemoteCopies r
     }
     return catalog
         .find(put.name().get())
-        .then(
-            found ->
-                found.map(each -> each.entry().id()).equals(expected)
-                    ? Async.of(true)
-                    : conflict(put.name().get()));
+        .then(found ->
+            found.map(each -> each.entry().id()).equals(expected)
+                ? Async.of(true)
+                : conflict(put.name().get()));
   }
 
   private static <T> Async<T> conflict(String name) {
@@ -89,9 +85,8 @@ public record PutClient(LayerContext node, CatalogClient catalog, RemoteCopies r
   private Async<Found> publish(Put put, Optional<BlobId> expected) {
     return checkName(put, expected)
         .then(checked -> catalog.request(put.id(), new BlobMessage.Publish(put)))
-        .then(
-            response ->
-                response instanceof Found found ? Async.of(found) : awaitCopies(put, expected));
+        .then(response ->
+            response instanceof Found found ? Async.of(found) : awaitCopies(put, expected));
   }
 
   /**
@@ -103,14 +98,13 @@ public record PutClient(LayerContext node, CatalogClient catalog, RemoteCopies r
         done ->
             awaitCopies(put, Optional.empty())
                 .then(latest -> establishOr(latest, PutClient::unknownOutcome))
-                .start(
-                    result -> {
-                      if (result.isOk() || result.hasFailed(Failure.Kind.NOT_FOUND)) {
-                        done.accept(result);
-                      } else {
-                        unknownOutcome(done);
-                      }
-                    });
+                .start(result -> {
+                  if (result.isOk() || result.hasFailed(Failure.Kind.NOT_FOUND)) {
+                    done.accept(result);
+                  } else {
+                    unknownOutcome(done);
+                  }
+                });
     return establishOr(found, again);
   }
 

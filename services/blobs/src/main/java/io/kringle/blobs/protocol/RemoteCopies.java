@@ -154,11 +154,10 @@ public final class RemoteCopies {
           .manifest(request.id())
           .then(manifest -> store.fetch(manifest, false))
           .map(fetched -> new BlobMessage.Outcome(true))
-          .start(
-              result -> {
-                download.result = Optional.of(result);
-                download.respond();
-              });
+          .start(result -> {
+            download.result = Optional.of(result);
+            download.respond();
+          });
     }
   }
 
@@ -190,16 +189,15 @@ public final class RemoteCopies {
                 request,
                 DOWNLOAD_TIMEOUT,
                 result -> done.accept(Result.ok(result)));
-    return ask.then(
-        result -> {
-          if (result.equals(Result.ok(new BlobMessage.Pending()))) {
-            return poll(member, request, start);
-          }
-          Optional<String> failure =
-              result.fold(outcome -> Optional.empty(), cause -> Optional.of(cause.toString()));
-          Duration elapsed = Duration.ofNanos(node.world().now() - start);
-          return Async.of(new BlobDelivery(member, elapsed, failure));
-        });
+    return ask.then(result -> {
+      if (result.equals(Result.ok(new BlobMessage.Pending()))) {
+        return poll(member, request, start);
+      }
+      Optional<String> failure =
+          result.fold(outcome -> Optional.empty(), cause -> Optional.of(cause.toString()));
+      Duration elapsed = Duration.ofNanos(node.world().now() - start);
+      return Async.of(new BlobDelivery(member, elapsed, failure));
+    });
   }
 
   /**

@@ -106,18 +106,17 @@ public final class TrackerService {
   public Async<List<Peer>> announce(BlobId id, boolean isComplete) {
     Peer self = node.ring().self();
     return ask(id, new BlobMessage.Announce(id, isComplete, self.endpoint().isDialable()))
-        .map(
-            sample -> {
-              List<Peer> sources = isComplete ? List.of() : catalog.knownSources(id);
-              if (sample.size() >= SMALL_SAMPLE && !sources.isEmpty()) {
-                // The sample may consist of readers of other ranges.
-                sources = List.of(sources.get(node.world().random().nextInt(sources.size())));
-              }
-              return Stream.concat(sample.stream(), sources.stream())
-                  .filter(peer -> !peer.isClient() && !peer.id().equals(self.id()))
-                  .distinct()
-                  .toList();
-            });
+        .map(sample -> {
+          List<Peer> sources = isComplete ? List.of() : catalog.knownSources(id);
+          if (sample.size() >= SMALL_SAMPLE && !sources.isEmpty()) {
+            // The sample may consist of readers of other ranges.
+            sources = List.of(sources.get(node.world().random().nextInt(sources.size())));
+          }
+          return Stream.concat(sample.stream(), sources.stream())
+              .filter(peer -> !peer.isClient() && !peer.id().equals(self.id()))
+              .distinct()
+              .toList();
+        });
   }
 
   /** Sends a request to a blob's tracker. Without a response, the list of peers is empty. */

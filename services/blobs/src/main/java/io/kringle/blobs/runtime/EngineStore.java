@@ -79,12 +79,11 @@ record EngineStore(BlobEngine engine, Executor steps) implements LocalStore {
   private CompletionStage<Void> protect(BlobId id) {
     return engine
         .find(id)
-        .thenCompose(
-            found ->
-                found
-                    .filter(LocalCopy::isComplete)
-                    .map(copy -> engine.fetch(copy.manifest(), Purpose.DURABLE))
-                    .orElseGet(() -> CompletableFuture.completedFuture(null)));
+        .thenCompose(found ->
+            found
+                .filter(LocalCopy::isComplete)
+                .map(copy -> engine.fetch(copy.manifest(), Purpose.DURABLE))
+                .orElseGet(() -> CompletableFuture.completedFuture(null)));
   }
 
   @Override
@@ -103,11 +102,10 @@ record EngineStore(BlobEngine engine, Executor steps) implements LocalStore {
   }
 
   private <T> void deliver(CompletionStage<T> stage, Consumer<Result<T>> done) {
-    stage.whenComplete(
-        (value, thrown) -> {
-          Result<T> result = thrown == null ? Result.ok(value) : Result.failed(failure(thrown));
-          steps.execute(() -> done.accept(result));
-        });
+    stage.whenComplete((value, thrown) -> {
+      Result<T> result = thrown == null ? Result.ok(value) : Result.failed(failure(thrown));
+      steps.execute(() -> done.accept(result));
+    });
   }
 
   private static Failure failure(Throwable thrown) {

@@ -110,13 +110,11 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
             });
     return result
         .onLoop()
-        .exceptionallyCompose(
-            failure ->
-                isTaken.get()
-                    ? CompletableFuture.failedFuture(failure)
-                    : calls.composeOffLoop(
-                        CompletableFuture.completedFuture(content),
-                        unread -> close(unread, failure)));
+        .exceptionallyCompose(failure ->
+            isTaken.get()
+                ? CompletableFuture.failedFuture(failure)
+                : calls.composeOffLoop(
+                    CompletableFuture.completedFuture(content), unread -> close(unread, failure)));
   }
 
   private static CompletionStage<BlobInfo> close(InputStream unread, Throwable failure) {
@@ -141,11 +139,10 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
   @Override
   public void reportCopies() {
     var unused =
-        calls.read(
-            stack -> {
-              stack.layer(BlobsLayer.class).reportChanges();
-              return true;
-            });
+        calls.read(stack -> {
+          stack.layer(BlobsLayer.class).reportChanges();
+          return true;
+        });
   }
 
   @Override
@@ -174,11 +171,10 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
       boolean isDue = clock.nanos() - lastNanos.get() >= PROGRESS_INTERVAL_NANOS;
       if (bytes == length || (isDue && !isBusy.getAndSet(true))) {
         lastNanos.set(clock.nanos());
-        inOrder.execute(
-            () -> {
-              isBusy.set(false);
-              listener.accept(new BlobProgress(bytes, length));
-            });
+        inOrder.execute(() -> {
+          isBusy.set(false);
+          listener.accept(new BlobProgress(bytes, length));
+        });
       }
     };
   }
@@ -234,13 +230,11 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
   private KringleFuture<List<BlobDelivery>> distribute(String blob, Predicate<RingMember> filter) {
     return info(blob)
         .onLoop()
-        .thenCompose(
-            info ->
-                calls
-                    .<MemberList>ask(
-                        (stack, done) -> stack.listMembers(Role.WRITE, LIST_TIMEOUT, done))
-                    .onLoop()
-                    .thenCompose(list -> distribute(new BlobId(info.id()), list, filter)));
+        .thenCompose(info ->
+            calls
+                .<MemberList>ask((stack, done) -> stack.listMembers(Role.WRITE, LIST_TIMEOUT, done))
+                .onLoop()
+                .thenCompose(list -> distribute(new BlobId(info.id()), list, filter)));
   }
 
   private KringleFuture<List<BlobDelivery>> distribute(
@@ -309,11 +303,10 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
                 .onLoop()
                 .thenApply(info -> Optional.of(info.id()))
                 .onLoop()
-                .exceptionallyCompose(
-                    thrown ->
-                        ApiFailures.of(thrown).kind() == KringleException.Kind.NOT_FOUND
-                            ? CompletableFuture.completedFuture(Optional.empty())
-                            : CompletableFuture.failedFuture(thrown)));
+                .exceptionallyCompose(thrown ->
+                    ApiFailures.of(thrown).kind() == KringleException.Kind.NOT_FOUND
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(thrown)));
   }
 
   @Override
@@ -360,36 +353,31 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
   private KringleFuture<BlobInfo> lookup(String blob) {
     return ask(blob, layer -> layer.catalog().lookup(blob))
         .onLoop()
-        .thenApply(
-            found -> {
-              if (BlobId.isValid(blob) && !found.entry().id().hex().equals(blob)) {
-                throw new KringleException(
-                    KringleException.Kind.CORRUPT,
-                    "the catalog described another blob than " + blob);
-              }
-              return found.toInfo();
-            });
+        .thenApply(found -> {
+          if (BlobId.isValid(blob) && !found.entry().id().hex().equals(blob)) {
+            throw new KringleException(
+                KringleException.Kind.CORRUPT, "the catalog described another blob than " + blob);
+          }
+          return found.toInfo();
+        });
   }
 
   /** Asks the catalog even about a local copy, which may belong to a deleted blob. */
   private CompletionStage<Located> locate(BlobEngine engine, String blob) {
     return lookup(blob)
         .onLoop()
-        .thenCompose(
-            info -> {
-              BlobId id = new BlobId(info.id());
-              return engine
-                  .find(id)
-                  .thenCompose(
-                      local ->
-                          local
-                                  .filter(
-                                      copy -> copy.isComplete() || !copy.manifest().canBeInline())
-                                  .isPresent()
-                              ? CompletableFuture.completedFuture(local.get().manifest())
-                              : ask(layer -> layer.catalog().manifest(id)))
-                  .thenApply(manifest -> new Located(info, manifest));
-            });
+        .thenCompose(info -> {
+          BlobId id = new BlobId(info.id());
+          return engine
+              .find(id)
+              .thenCompose(local ->
+                  local
+                          .filter(copy -> copy.isComplete() || !copy.manifest().canBeInline())
+                          .isPresent()
+                      ? CompletableFuture.completedFuture(local.get().manifest())
+                      : ask(layer -> layer.catalog().manifest(id)))
+              .thenApply(manifest -> new Located(info, manifest));
+        });
   }
 
   private <T> KringleFuture<T> ask(Function<BlobsLayer, Async<T>> request) {
@@ -411,17 +399,15 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
               KringleException.Kind.REFUSED,
               "a simulated ring does not support blobs; test them on embedded nodes"));
     }
-    return calls.validating(
-        () -> {
-          long begun = calls.nanos();
-          return calls
-              .tracing()
-              .observe(
-                  ApiOperation.of(name),
-                  () -> calls.expose(operation.apply(installed.orElseThrow())))
-              .onLoop()
-              .whenComplete((value, failure) -> record(name, Optional.ofNullable(failure), begun));
-        });
+    return calls.validating(() -> {
+      long begun = calls.nanos();
+      return calls
+          .tracing()
+          .observe(
+              ApiOperation.of(name), () -> calls.expose(operation.apply(installed.orElseThrow())))
+          .onLoop()
+          .whenComplete((value, failure) -> record(name, Optional.ofNullable(failure), begun));
+    });
   }
 
   private void record(String name, Optional<Throwable> failure, long begun) {

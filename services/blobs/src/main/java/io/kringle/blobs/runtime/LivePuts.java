@@ -83,15 +83,14 @@ record LivePuts(NodeContext context, TransferWindows transfers, Runnable reportC
                   .put(upload.manifest(), now, copies, named.isEmpty(), name, expected, done);
             })
         .onLoop()
-        .whenComplete(
-            (info, failure) -> {
-              if (failure == null) {
-                upload.close();
-              } else {
-                upload.discard();
-                // Frees a durable local copy too, unless the catalog still has the blob.
-                reportCopies.run();
-              }
-            });
+        .whenComplete((info, failure) -> {
+          if (failure == null) {
+            upload.close();
+          } else {
+            upload.discard();
+            // Frees a durable local copy too, unless the catalog still has the blob.
+            reportCopies.run();
+          }
+        });
   }
 }

@@ -230,10 +230,8 @@ public final class MemoryEngine implements BlobEngine {
   public CompletionStage<Long> room() {
     long used =
         disk.files.values().stream()
-            .filter(
-                file ->
-                    file.isComplete
-                        && (!file.marks.isEmpty() || uploads.contains(file.manifest.id())))
+            .filter(file ->
+                file.isComplete && (!file.marks.isEmpty() || uploads.contains(file.manifest.id())))
             .mapToLong(file -> file.manifest.length())
             .sum();
     return CompletableFuture.completedFuture(disk.capacity - used);
@@ -339,15 +337,12 @@ public final class MemoryEngine implements BlobEngine {
   public CompletionStage<BitSet> changedShards(boolean includesUsed) {
     // Tests change the disk directly, so the changes are found by comparison.
     Map<Integer, List<LocalCopy>> now = new TreeMap<>();
-    disk.files.forEach(
-        (id, file) ->
-            now.computeIfAbsent(CatalogShards.of(id), shard -> new ArrayList<>())
-                .add(file.snapshot()));
+    disk.files.forEach((id, file) ->
+        now.computeIfAbsent(CatalogShards.of(id), shard -> new ArrayList<>()).add(file.snapshot()));
     BitSet changed = new BitSet();
     Stream.concat(now.keySet().stream(), seen.keySet().stream())
-        .filter(
-            shard ->
-                !now.getOrDefault(shard, List.of()).equals(seen.getOrDefault(shard, List.of())))
+        .filter(shard ->
+            !now.getOrDefault(shard, List.of()).equals(seen.getOrDefault(shard, List.of())))
         .forEach(changed::set);
     if (includesUsed) {
       now.keySet().forEach(changed::set);

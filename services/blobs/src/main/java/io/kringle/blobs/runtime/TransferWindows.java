@@ -35,17 +35,15 @@ record TransferWindows(CallQueue calls, Duration maxWait) {
               var unused =
                   CompletableFuture.completedFuture(transfer)
                       .thenCompose(Supplier::get)
-                      .whenComplete(
-                          (value, failure) -> {
-                            calls.enter(
-                                stack,
-                                () -> done.accept(failure == null ? Result.ok(true) : FAILED));
-                            if (failure == null) {
-                              result.complete(value);
-                            } else {
-                              result.completeExceptionally(failure);
-                            }
-                          });
+                      .whenComplete((value, failure) -> {
+                        calls.enter(
+                            stack, () -> done.accept(failure == null ? Result.ok(true) : FAILED));
+                        if (failure == null) {
+                          result.complete(value);
+                        } else {
+                          result.completeExceptionally(failure);
+                        }
+                      });
             });
     CompletableFuture<Boolean> waiting =
         place.onLoop().thenApply(ended -> ended).toCompletableFuture();

@@ -66,9 +66,8 @@ class BlobDurabilityTest extends BlobRing {
       for (int second = 0; second < 100; second++) {
         evictCaches();
         run(1);
-        wanted.forEach(
-            (id, copies) ->
-                assertThat(holders(id)).hasSizeGreaterThanOrEqualTo(copies - lost.size()));
+        wanted.forEach((id, copies) ->
+            assertThat(holders(id)).hasSizeGreaterThanOrEqualTo(copies - lost.size()));
       }
       ring.heal();
       if (fault == 0) {

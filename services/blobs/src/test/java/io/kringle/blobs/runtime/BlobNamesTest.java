@@ -30,16 +30,15 @@ class BlobNamesTest extends BlobRing {
     MoveName move = new MoveName(NAME, false, Optional.empty(), Optional.of(target));
     get(
         ((LiveBlobs) at(0))
-            .calls.<Message>ask(
-                (stack, done) ->
-                    ((NodeStack) stack)
-                        .services()
-                        .collections()
-                        .request(
-                            CatalogShards.ALL.collection(CatalogShards.of(NAME)),
-                            move,
-                            RequestOptions.within(LIMIT),
-                            done)));
+            .calls.<Message>ask((stack, done) ->
+                ((NodeStack) stack)
+                    .services()
+                    .collections()
+                    .request(
+                        CatalogShards.ALL.collection(CatalogShards.of(NAME)),
+                        move,
+                        RequestOptions.within(LIMIT),
+                        done)));
   }
 
   @Test
@@ -65,11 +64,9 @@ class BlobNamesTest extends BlobRing {
 
     List<KringleFuture<Boolean>> moves =
         nodes(any -> true).stream()
-            .map(
-                node ->
-                    at(node)
-                        .compareAndSetName(
-                            NAME, Optional.empty(), Optional.of(blobs.get(node).hex())))
+            .map(node ->
+                at(node)
+                    .compareAndSetName(NAME, Optional.empty(), Optional.of(blobs.get(node).hex())))
             .toList();
 
     List<Integer> winners = nodes(node -> get(moves.get(node)));

@@ -24,11 +24,8 @@ class BlobZonesTest extends BlobRing {
 
   private void assertEachHasACopyInEveryZone(List<BlobId> blobs) {
     assertThat(blobs)
-        .allSatisfy(
-            id ->
-                assertThat(holders(id))
-                    .map(node -> node % ZONES)
-                    .containsExactlyInAnyOrder(0, 1, 2));
+        .allSatisfy(id ->
+            assertThat(holders(id)).map(node -> node % ZONES).containsExactlyInAnyOrder(0, 1, 2));
   }
 
   /** In the larger ring, the catalog's leader must ask for the zones around some blobs. */

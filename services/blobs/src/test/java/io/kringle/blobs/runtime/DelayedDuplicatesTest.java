@@ -96,16 +96,15 @@ class DelayedDuplicatesTest extends BlobRing {
   private CompletionStage<Message> ask(Message request) {
     CommandId id = new CommandId(request.getClass().getName().hashCode(), 1);
     return calls()
-        .<Message>ask(
-            (stack, done) ->
-                ((NodeStack) stack)
-                    .services()
-                    .collections()
-                    .request(
-                        CatalogShards.ALL.collection(CatalogShards.of(blob)),
-                        request,
-                        RequestOptions.command(id, LIMIT),
-                        done));
+        .<Message>ask((stack, done) ->
+            ((NodeStack) stack)
+                .services()
+                .collections()
+                .request(
+                    CatalogShards.ALL.collection(CatalogShards.of(blob)),
+                    request,
+                    RequestOptions.command(id, LIMIT),
+                    done));
   }
 
   private CallQueue calls() {

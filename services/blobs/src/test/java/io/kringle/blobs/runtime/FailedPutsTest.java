@@ -29,9 +29,8 @@ class FailedPutsTest extends BlobRing {
     ring.await(() -> disk(holder).hasDurable(ID), LIMIT);
 
     List<Integer> crashed =
-        nodes(
-            node ->
-                victims.contains(node == origin ? "origin" : node == leader ? "leader" : "holder"));
+        nodes(node ->
+            victims.contains(node == origin ? "origin" : node == leader ? "leader" : "holder"));
     crashed.forEach(ring::crash);
     run(30);
     crashed.forEach(ring::restart);

@@ -39,12 +39,11 @@ class SuspendedCatalogTest extends BlobRing {
     Change change = new Change(List.of(garbage), List.of());
     get(
         ((LiveBlobs) at(leader))
-            .calls.read(
-                stack ->
-                    ((NodeStack) stack)
-                        .services()
-                        .collections()
-                        .change(CATALOG, change, committed -> {})));
+            .calls.read(stack ->
+                ((NodeStack) stack)
+                    .services()
+                    .collections()
+                    .change(CATALOG, change, committed -> {})));
     run(1);
 
     ring.crash(leader);

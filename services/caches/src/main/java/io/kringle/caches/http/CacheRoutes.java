@@ -92,12 +92,10 @@ public final class CacheRoutes implements RouteProvider {
   private static CompletionStage<Response> read(Request request, String name, String key) {
     return request
         .after(cache(request, name).get(key))
-        .thenApply(
-            value ->
-                value
-                    .map(Responses::bytes)
-                    .orElseGet(
-                        () -> problem(404, "nothing is cached under " + Names.abbreviate(key))));
+        .thenApply(value ->
+            value
+                .map(Responses::bytes)
+                .orElseGet(() -> problem(404, "nothing is cached under " + Names.abbreviate(key))));
   }
 
   private static CompletionStage<Response> write(Request request, String name, String key) {

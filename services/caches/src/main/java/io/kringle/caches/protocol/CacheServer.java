@@ -179,11 +179,10 @@ final class CacheServer {
     listing.caches().stream()
         .sorted(Comparator.comparingLong(CacheStatus::bytes).reversed())
         .limit(MAX_LABELS)
-        .forEach(
-            cache ->
-                metrics
-                    .series("caches.entries", cache.entries(), "cache", cache.name())
-                    .series("caches.size.bytes", cache.bytes(), "cache", cache.name()));
+        .forEach(cache ->
+            metrics
+                .series("caches.entries", cache.entries(), "cache", cache.name())
+                .series("caches.size.bytes", cache.bytes(), "cache", cache.name()));
   }
 
   void checkInvariants() {

@@ -80,11 +80,10 @@ public final class CachesLayer implements Layer {
       return Async.of(count);
     }
     return ask(shard, new CacheMessage.Clear(cache, after))
-        .then(
-            removed -> {
-              int next = removed.last().isPresent() ? shard : shard + CONCURRENCY;
-              return clear(cache, next, removed.last().orElse(""), count + removed.count());
-            });
+        .then(removed -> {
+          int next = removed.last().isPresent() ? shard : shard + CONCURRENCY;
+          return clear(cache, next, removed.last().orElse(""), count + removed.count());
+        });
   }
 
   /** Asks the leader of each arc that has a shard, in several sectors of the ring at once. */

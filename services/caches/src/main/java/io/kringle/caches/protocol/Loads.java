@@ -240,9 +240,8 @@ public final class Loads {
                 onStored(
                     load,
                     value,
-                    result.map(
-                        lease ->
-                            lease.found() ? Optional.empty() : Optional.of(Outcome.CONFLICT))));
+                    result.map(lease ->
+                        lease.found() ? Optional.empty() : Optional.of(Outcome.CONFLICT))));
       } else {
         requests++;
         writes.send(

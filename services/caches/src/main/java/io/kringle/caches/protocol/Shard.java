@@ -136,11 +136,10 @@ final class Shard implements ServiceState {
     arc().countRead(get.key().cache(), value.isPresent());
     return Result.ok(
         new Lookup(
-            value.map(
-                found ->
-                    found.stamp() == get.knownStamp()
-                        ? new Value(found.stamp(), found.remainingMillis(), Bytes.EMPTY)
-                        : found)));
+            value.map(found ->
+                found.stamp() == get.knownStamp()
+                    ? new Value(found.stamp(), found.remainingMillis(), Bytes.EMPTY)
+                    : found)));
   }
 
   void acquire(CacheMessage.Acquire acquire, OpenRequest<Acquired> open) {
@@ -210,23 +209,22 @@ final class Shard implements ServiceState {
     long maxBytes = arc.maxBytes(name.cache(), retention.maxBytes());
     long size = CacheLayout.entryBytes(key, value);
     return arc.makeRoom(name.cache(), context.tokens().caller(), maxBytes, size)
-        .then(
-            outcome -> {
-              ShardBatch batch = new ShardBatch(this);
-              stored(key).ifPresent(earlier -> batch.remove(key, earlier));
-              if (outcome.isRejection()) {
-                server.rejections++;
-                return batch.propose(new Written(outcome));
-              }
-              long expiresAt = context.time() + retention.ttlMillis();
-              batch.add(key, new Entry(stamp, expiresAt, value), maxBytes);
-              Result<Written> result = batch.propose(new Written(Outcome.STORED));
-              if (result.isOk()) {
-                arc.proposed(this, size);
-                references.written(key);
-              }
-              return result;
-            });
+        .then(outcome -> {
+          ShardBatch batch = new ShardBatch(this);
+          stored(key).ifPresent(earlier -> batch.remove(key, earlier));
+          if (outcome.isRejection()) {
+            server.rejections++;
+            return batch.propose(new Written(outcome));
+          }
+          long expiresAt = context.time() + retention.ttlMillis();
+          batch.add(key, new Entry(stamp, expiresAt, value), maxBytes);
+          Result<Written> result = batch.propose(new Written(Outcome.STORED));
+          if (result.isOk()) {
+            arc.proposed(this, size);
+            references.written(key);
+          }
+          return result;
+        });
   }
 
   Result<Applied> invalidate(CacheMessage.Invalidate invalidate) {

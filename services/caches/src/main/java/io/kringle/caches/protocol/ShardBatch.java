@@ -78,14 +78,13 @@ final class ShardBatch {
       return Optional.empty();
     }
     ArcCaches arc = shard.arc();
-    changes.forEach(
-        (cache, change) -> {
-          if (change.after().entries() == 0) {
-            batch.remove(CacheLayout.USAGES + cache);
-          } else {
-            batch.put(CacheLayout.USAGES + cache, change.after());
-          }
-        });
+    changes.forEach((cache, change) -> {
+      if (change.after().entries() == 0) {
+        batch.remove(CacheLayout.USAGES + cache);
+      } else {
+        batch.put(CacheLayout.USAGES + cache, change.after());
+      }
+    });
     Optional<Failure> rejection = items.change(batch);
     if (rejection.isEmpty()) {
       changes.forEach((cache, change) -> arc.account(cache, change.before(), change.after()));

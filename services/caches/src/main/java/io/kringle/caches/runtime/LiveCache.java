@@ -73,11 +73,10 @@ final class LiveCache<T> implements KringleCache<T> {
       return false;
     }
     queuedLoads.incrementAndGet();
-    loaders.execute(
-        () -> {
-          queuedLoads.decrementAndGet();
-          load.run();
-        });
+    loaders.execute(() -> {
+      queuedLoads.decrementAndGet();
+      load.run();
+    });
     return true;
   }
 
@@ -222,11 +221,10 @@ final class LiveCache<T> implements KringleCache<T> {
                   ApiOperation.of("cache_put", name, text),
                   (stack, done) -> stack.layer(CachesLayer.class).put(put, done))
               .onLoop()
-              .whenComplete(
-                  (written, failure) -> {
-                    caches.pending.remove(size);
-                    caches.writes.add(key);
-                  })
+              .whenComplete((written, failure) -> {
+                caches.pending.remove(size);
+                caches.writes.add(key);
+              })
               .onLoop()
               .thenCompose(written -> isStored(key, written.outcome()));
         });
@@ -252,11 +250,10 @@ final class LiveCache<T> implements KringleCache<T> {
                 .onLoop()
                 .whenComplete((applied, failure) -> caches.writes.add(key))
                 .onLoop()
-                .thenApply(
-                    applied -> {
-                      counters.invalidations.increment();
-                      return applied.found();
-                    }));
+                .thenApply(applied -> {
+                  counters.invalidations.increment();
+                  return applied.found();
+                }));
   }
 
   @Override

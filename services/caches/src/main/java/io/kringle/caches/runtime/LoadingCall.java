@@ -97,9 +97,8 @@ final class LoadingCall<T> {
         .onLoop()
         .whenComplete(this::onEnd)
         .onLoop()
-        .exceptionallyCompose(
-            thrown ->
-                cache.calls.failed(Objects.requireNonNullElse(failure, ApiFailures.of(thrown))))
+        .exceptionallyCompose(thrown ->
+            cache.calls.failed(Objects.requireNonNullElse(failure, ApiFailures.of(thrown))))
         .onLoop()
         .thenCompose(this::convert);
   }
@@ -144,14 +143,13 @@ final class LoadingCall<T> {
       Runnable once =
           () -> {
             if (!hasStarted.getAndSet(true)) {
-              run(
-                  result ->
-                      cache.calls.enter(
-                          stack,
-                          () -> {
-                            CallWindows.resume(call);
-                            done.accept(result);
-                          }));
+              run(result ->
+                  cache.calls.enter(
+                      stack,
+                      () -> {
+                        CallWindows.resume(call);
+                        done.accept(result);
+                      }));
             }
           };
       if (isNested()) {

@@ -43,14 +43,13 @@ final class SmallHeapTest {
                 key -> pages.get("load-" + key, missed -> PAGE),
                 key -> pages.put("put-" + key, PAGE))
             // On a busy machine, the last calls of a burst run into their timeout.
-            .forEach(
-                call ->
-                    assertThat(burst(call))
-                        .hasSizeLessThan(300)
-                        .isSubsetOf(
-                            KringleException.Kind.OVERLOADED,
-                            KringleException.Kind.UNAVAILABLE,
-                            KringleException.Kind.OUTCOME_UNKNOWN));
+            .forEach(call ->
+                assertThat(burst(call))
+                    .hasSizeLessThan(300)
+                    .isSubsetOf(
+                        KringleException.Kind.OVERLOADED,
+                        KringleException.Kind.UNAVAILABLE,
+                        KringleException.Kind.OUTCOME_UNKNOWN));
       }
     }
 

@@ -151,10 +151,9 @@ final class ClientServices {
     if (options.deduplicate().isEmpty()) {
       var unused =
           call.cancelled()
-              .thenRun(
-                  () ->
-                      result.completeExceptionally(
-                          UnfinishedException.lost("the caller has cancelled the call")));
+              .thenRun(() ->
+                  result.completeExceptionally(
+                      UnfinishedException.lost("the caller has cancelled the call")));
     }
     return result;
   }

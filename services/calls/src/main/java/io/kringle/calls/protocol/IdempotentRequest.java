@@ -103,13 +103,12 @@ final class IdempotentRequest {
 
   private void handle() {
     heartbeatTimer = world.after(HEARTBEAT_INTERVAL, this::heartbeat);
-    handler.accept(
-        result -> {
-          isHandled = true;
-          heartbeatTimer.cancel();
-          until = Math.max(until, world.now() + MIN_STORE_TIMEOUT.toNanos());
-          remember(end(result), result);
-        });
+    handler.accept(result -> {
+      isHandled = true;
+      heartbeatTimer.cancel();
+      until = Math.max(until, world.now() + MIN_STORE_TIMEOUT.toNanos());
+      remember(end(result), result);
+    });
   }
 
   private IdempotencyMessage.Complete end(Result<ServiceResponse> result) {

@@ -77,12 +77,11 @@ final class ResponseCollection implements ServiceState {
             Comparator.comparingLong(
                 (CollectionView.Found<RequestRecord> found) -> found.item().until()))
         .forEach(found -> remember(found.key().substring(1), found.item()));
-    requests.forEach(
-        (request, known) -> {
-          if (!known.isOver()) {
-            lastSeen.put(request, context.now());
-          }
-        });
+    requests.forEach((request, known) -> {
+      if (!known.isOver()) {
+        lastSeen.put(request, context.now());
+      }
+    });
   }
 
   @Override

@@ -52,10 +52,9 @@ record LiveService<Q, A>(
 
   @Override
   public Registration handle(BiFunction<Q, CallContext, A> handler) {
-    return handleAsync(
-        (request, call) ->
-            CompletableFuture.completedFuture(
-                Objects.requireNonNull(handler.apply(request, call), "it returned null")));
+    return handleAsync((request, call) ->
+        CompletableFuture.completedFuture(
+            Objects.requireNonNull(handler.apply(request, call), "it returned null")));
   }
 
   @Override

@@ -83,9 +83,8 @@ record LiveServices(
         options.idempotencyKey().isPresent()
             ? RequestKey.fingerprintOf(request)
             : RequestKey.UNCHECKED;
-    return calls.validating(
-        () ->
-            service(service, byte[].class, byte[].class).send(key, request, options, fingerprint));
+    return calls.validating(() ->
+        service(service, byte[].class, byte[].class).send(key, request, options, fingerprint));
   }
 
   Registration register(String service, ServiceOptions options, LocalHandlers.Handler answering) {
@@ -109,20 +108,15 @@ record LiveServices(
 
   private KringleFuture<byte[]> ask(
       String id, boolean isMember, String service, byte[] request, Duration timeout) {
-    return calls.validating(
-        () -> {
-          OutgoingCall.Target target =
-              new OutgoingCall.Target(
-                  Id.ofHex(id), Optional.empty(), Objects.requireNonNull(service), isMember);
-          Bytes payload = Arguments.copy(request);
-          OutgoingCall.Options options =
-              new OutgoingCall.Options(
-                  Arguments.timeout(timeout),
-                  Optional.empty(),
-                  1,
-                  Headers.NONE,
-                  RequestKey.UNCHECKED);
-          return new OutgoingCall<>(this, target, payload, options, types.of(byte[].class)).start();
-        });
+    return calls.validating(() -> {
+      OutgoingCall.Target target =
+          new OutgoingCall.Target(
+              Id.ofHex(id), Optional.empty(), Objects.requireNonNull(service), isMember);
+      Bytes payload = Arguments.copy(request);
+      OutgoingCall.Options options =
+          new OutgoingCall.Options(
+              Arguments.timeout(timeout), Optional.empty(), 1, Headers.NONE, RequestKey.UNCHECKED);
+      return new OutgoingCall<>(this, target, payload, options, types.of(byte[].class)).start();
+    });
   }
 }

@@ -206,18 +206,17 @@ final class LocalHandlers {
     Handlers.call(
         () -> {
           Handlers.stageOf(() -> calls.tracing().callAsync(observed, handler))
-              .whenComplete(
-                  (reply, failure) -> {
-                    if (failure != null && job.answer().isCancelled()) {
-                      run.progress().cancelled(job.timeLeft(), timeout);
-                    } else if (failure == null || ApiFailures.unfinished(failure).isEmpty()) {
-                      run.progress().finished();
-                    }
-                    done.accept(
-                        failure != null && handlers.isInterrupted()
-                            ? INTERRUPTED
-                            : results.of(call, reply, failure));
-                  });
+              .whenComplete((reply, failure) -> {
+                if (failure != null && job.answer().isCancelled()) {
+                  run.progress().cancelled(job.timeLeft(), timeout);
+                } else if (failure == null || ApiFailures.unfinished(failure).isEmpty()) {
+                  run.progress().finished();
+                }
+                done.accept(
+                    failure != null && handlers.isInterrupted()
+                        ? INTERRUPTED
+                        : results.of(call, reply, failure));
+              });
           permit.releaseThread();
         },
         error -> done.accept(results.failed(call, error)));

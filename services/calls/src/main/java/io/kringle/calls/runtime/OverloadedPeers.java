@@ -81,9 +81,8 @@ final class OverloadedPeers {
         .filter(
             node -> of(node.id(), request).filter(known -> known.closedUntil() - now > 0).isEmpty())
         .min(
-            Comparator.comparingLong(
-                node ->
-                    of(node.id(), request).map(known -> known.avoidedUntil() - now).orElse(0L)));
+            Comparator.comparingLong(node ->
+                of(node.id(), request).map(known -> known.avoidedUntil() - now).orElse(0L)));
   }
 
   /**

@@ -79,10 +79,9 @@ final class ServiceErrorsTest extends GatewayFixture {
     double errors = count("errors");
     double failures = count("failures");
     service("stock")
-        .handle(
-            count -> {
-              throw new ServiceException("out-of-stock", new Shortage(2));
-            });
+        .handle(count -> {
+          throw new ServiceException("out-of-stock", new Shortage(2));
+        });
 
     ServiceException error = errorOf(service("stock").call("rye", 3, MINUTE));
     assertThat(error.kind()).isEqualTo(KringleException.Kind.SERVICE_ERROR);
@@ -111,10 +110,9 @@ final class ServiceErrorsTest extends GatewayFixture {
   void aDeduplicatedCallReplaysAnErrorThatAHandlerPassedOn() {
     AtomicInteger handled = new AtomicInteger();
     service("inner")
-        .handle(
-            count -> {
-              throw new ServiceException("sold-out", new Shortage(handled.incrementAndGet()));
-            });
+        .handle(count -> {
+          throw new ServiceException("sold-out", new Shortage(handled.incrementAndGet()));
+        });
     service("outer")
         .deduplicated(Duration.ofHours(1))
         .handleAsync((count, call) -> service("inner").call("rye", count, MINUTE));
@@ -130,20 +128,17 @@ final class ServiceErrorsTest extends GatewayFixture {
   void aMalformedCodeOrBodyIsABug() {
     double failures = count("failures");
     service("bad-code")
-        .handle(
-            count -> {
-              throw new ServiceException("x".repeat(65));
-            });
+        .handle(count -> {
+          throw new ServiceException("x".repeat(65));
+        });
     service("bad-body")
-        .handle(
-            count -> {
-              throw new ServiceException("odd", new Object());
-            });
+        .handle(count -> {
+          throw new ServiceException("odd", new Object());
+        });
     service("large")
-        .handle(
-            count -> {
-              throw new ServiceException("large", new byte[ServiceException.MAX_BODY_BYTES + 1]);
-            });
+        .handle(count -> {
+          throw new ServiceException("large", new byte[ServiceException.MAX_BODY_BYTES + 1]);
+        });
     for (String name : List.of("bad-code", "bad-body", "large")) {
       assertThatThrownBy(service(name).call("rye", 3, MINUTE)::await)
           .isInstanceOfSatisfying(

@@ -35,19 +35,18 @@ final class IdempotencyStoreTest {
   private Cluster.Answer<ServiceResponse> bring(
       String request, int number, Duration takes, IdempotencyStore.Policy memory) {
     Cluster.Node node = cluster.nodes.get(number);
-    return node.call(
-        done ->
-            node.replies.once(
-                "photo",
-                request,
-                memory,
-                give -> {
-                  handled.computeIfAbsent(request, none -> new ArrayList<>()).add(number);
-                  node.world.after(
-                      takes,
-                      () -> give.accept(Result.ok(ServiceResponse.of(Bytes.utf8("by " + number)))));
-                },
-                done));
+    return node.call(done ->
+        node.replies.once(
+            "photo",
+            request,
+            memory,
+            give -> {
+              handled.computeIfAbsent(request, none -> new ArrayList<>()).add(number);
+              node.world.after(
+                  takes,
+                  () -> give.accept(Result.ok(ServiceResponse.of(Bytes.utf8("by " + number)))));
+            },
+            done));
   }
 
   private Cluster.Answer<ServiceResponse> bring(String request, int number) {
@@ -139,14 +138,13 @@ final class IdempotencyStoreTest {
   private Cluster.Answer<ServiceResponse> refuse(String request) {
     Cluster.Node node = cluster.nodes.get(1);
     Result<ServiceResponse> refusal = Result.failed(Failure.Kind.OVERLOADED, "no room");
-    return node.call(
-        done ->
-            node.replies.once(
-                "photo",
-                request,
-                MEMORY,
-                give -> node.world.after(Duration.ofSeconds(1), () -> give.accept(refusal)),
-                done));
+    return node.call(done ->
+        node.replies.once(
+            "photo",
+            request,
+            MEMORY,
+            give -> node.world.after(Duration.ofSeconds(1), () -> give.accept(refusal)),
+            done));
   }
 
   @Test
@@ -237,11 +235,10 @@ final class IdempotencyStoreTest {
       }
       cluster.run(MINUTE);
       assertThat(handled.values()).as("seed %d", seed).allMatch(nodes -> nodes.size() == 1);
-      answers.forEach(
-          (request, each) ->
-              assertThat(each.stream().flatMap(answer -> answer.ifOk().stream()).distinct())
-                  .as(request)
-                  .hasSizeLessThanOrEqualTo(1));
+      answers.forEach((request, each) ->
+          assertThat(each.stream().flatMap(answer -> answer.ifOk().stream()).distinct())
+              .as(request)
+              .hasSizeLessThanOrEqualTo(1));
     }
   }
 

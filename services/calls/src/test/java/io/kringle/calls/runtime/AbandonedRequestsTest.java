@@ -40,12 +40,11 @@ class AbandonedRequestsTest {
         .services()
         .service("sleep")
         .deduplicated(Duration.ofMinutes(1))
-        .handle(
-            request -> {
-              handled.add((int) request[0]);
-              ring.node(SERVER).clock().sleep(Duration.ofSeconds(request[0]));
-              return request;
-            });
+        .handle(request -> {
+          handled.add((int) request[0]);
+          ring.node(SERVER).clock().sleep(Duration.ofSeconds(request[0]));
+          return request;
+        });
     sleep(0, PATIENT).await();
     handled.clear();
   }

@@ -24,12 +24,11 @@ final class CallsByIdTest {
       Kringle node = ring.node(i);
       node.services()
           .service("who")
-          .handle(
-              request -> {
-                handlers.add(number);
-                node.clock().sleep(Duration.ofSeconds(2));
-                return request;
-              });
+          .handle(request -> {
+            handlers.add(number);
+            node.clock().sleep(Duration.ofSeconds(2));
+            return request;
+          });
     }
     return handlers;
   }

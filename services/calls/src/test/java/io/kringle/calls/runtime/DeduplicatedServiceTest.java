@@ -47,13 +47,12 @@ class DeduplicatedServiceTest {
   void fortyCallsWithSameIdempotencyKeyAreHandledOnce() {
     service("charge")
         .deduplicated(Duration.ofHours(1))
-        .handle(
-            amount -> {
-              if (amount.equals("too much")) {
-                throw new IllegalArgumentException("refused " + handled.incrementAndGet());
-              }
-              return handled.incrementAndGet();
-            });
+        .handle(amount -> {
+          if (amount.equals("too much")) {
+            throw new IllegalArgumentException("refused " + handled.incrementAndGet());
+          }
+          return handled.incrementAndGet();
+        });
     List<KringleFuture<Integer>> calls =
         IntStream.range(0, 40)
             .mapToObj(i -> service("charge").call("ann", "10", CALL.idempotencyKey("order 1")))
@@ -65,10 +64,8 @@ class DeduplicatedServiceTest {
         .isEqualTo(3);
     assertThat(Await.join(service("charge").call("ann", "10", CALL))).isEqualTo(4);
     for (int i = 0; i < 2; i++) {
-      assertThatThrownBy(
-              () ->
-                  Await.join(
-                      service("charge").call("ann", "too much", CALL.idempotencyKey("order 3"))))
+      assertThatThrownBy(() ->
+              Await.join(service("charge").call("ann", "too much", CALL.idempotencyKey("order 3"))))
           .hasMessageContaining("refused 5");
     }
   }
@@ -76,9 +73,8 @@ class DeduplicatedServiceTest {
   @Test
   void rejectsIdempotencyKeyForServiceWithoutDeduplication() {
     service("forgetful").handle(amount -> handled.incrementAndGet());
-    assertThatThrownBy(
-            () ->
-                Await.join(service("forgetful").call("ann", "10", CALL.idempotencyKey("order 1"))))
+    assertThatThrownBy(() ->
+            Await.join(service("forgetful").call("ann", "10", CALL.idempotencyKey("order 1"))))
         .hasMessageContaining("is not deduplicated")
         .hasRootCauseInstanceOf(KringleException.class);
     assertThat(handled).hasValue(0);

@@ -34,14 +34,13 @@ class DeduplicationFailoverTest {
         node.services().service("charge", String.class, Integer.class);
     service
         .deduplicated(Duration.ofHours(1))
-        .handleAsync(
-            (order, call) -> {
-              charged.merge(order, 1, Integer::sum);
-              owner = node.id();
-              CompletableFuture<Integer> answer = new CompletableFuture<>();
-              node.clock().after(Duration.ofMillis(50), () -> answer.complete(order.length()));
-              return answer;
-            });
+        .handleAsync((order, call) -> {
+          charged.merge(order, 1, Integer::sum);
+          owner = node.id();
+          CompletableFuture<Integer> answer = new CompletableFuture<>();
+          node.clock().after(Duration.ofMillis(50), () -> answer.complete(order.length()));
+          return answer;
+        });
     return service;
   }
 

@@ -67,13 +67,12 @@ final class HostedServiceTest {
     Kringle kringle = ring.node(node);
     return options
         .apply(service(node))
-        .handleAsync(
-            (request, call) -> {
-              handled.add(request);
-              CompletableFuture<Integer> response = new CompletableFuture<>();
-              kringle.clock().after(Duration.ofMillis(millis), () -> response.complete(node));
-              return response;
-            });
+        .handleAsync((request, call) -> {
+          handled.add(request);
+          CompletableFuture<Integer> response = new CompletableFuture<>();
+          kringle.clock().after(Duration.ofMillis(millis), () -> response.complete(node));
+          return response;
+        });
   }
 
   private int addHost(long millis, UnaryOperator<KringleService<String, Integer>> options) {
@@ -333,10 +332,9 @@ final class HostedServiceTest {
   @Test
   void expectedErrorReachesTheCaller() {
     service(addClient())
-        .handle(
-            request -> {
-              throw new ServiceException("sold-out");
-            });
+        .handle(request -> {
+          throw new ServiceException("sold-out");
+        });
     assertFails(Kind.SERVICE_ERROR, service(0).call("key", "request", OPTIONS))
         .withMessageContaining("sold-out");
   }
@@ -425,11 +423,10 @@ final class HostedServiceTest {
             .nodes(3)
             .inlineHandlers()
             .withoutLogs()
-            .beforeClientJoin(
-                node ->
-                    node.services()
-                        .service("who", String.class, Integer.class)
-                        .handle(any -> node.id().hashCode()))
+            .beforeClientJoin(node ->
+                node.services()
+                    .service("who", String.class, Integer.class)
+                    .handle(any -> node.id().hashCode()))
             .start();
     IntStream.range(0, 1_000).forEach(any -> ring.addClient());
     ring.run(Duration.ofSeconds(2));

@@ -51,12 +51,11 @@ class OverloadTest {
   }
 
   private void block(KringleService<Integer, Integer> service, Supplier<Duration> takes) {
-    service.handle(
-        number -> {
-          started.add(ring.now().minus(sent.get(number)));
-          server.clock().sleep(takes.get());
-          return number;
-        });
+    service.handle(number -> {
+      started.add(ring.now().minus(sent.get(number)));
+      server.clock().sleep(takes.get());
+      return number;
+    });
   }
 
   private CompletionStage<Integer> after(Duration delay, int number) {
@@ -71,9 +70,8 @@ class OverloadTest {
     slow(caller)
         .call("key " + number, number, options)
         .onLoop()
-        .handle(
-            (answer, failure) ->
-                failure == null ? answered.add(ring.now()) : failures.add(failure.getMessage()));
+        .handle((answer, failure) ->
+            failure == null ? answered.add(ring.now()) : failures.add(failure.getMessage()));
   }
 
   private void load(int perSecond, int seconds, CallOptions options) {
@@ -145,13 +143,12 @@ class OverloadTest {
   void aHandlerWithABottleneckOfItsOwnKeepsItsThroughput() {
     PriorityQueue<Long> workersFreeAt = new PriorityQueue<>(List.of(0L, 0L, 0L, 0L));
     slow(server)
-        .handleAsync(
-            (number, call) -> {
-              long now = ring.now().toNanos();
-              long end = Math.max(now, workersFreeAt.remove()) + SECOND.toNanos();
-              workersFreeAt.add(end);
-              return after(Duration.ofNanos(end - now), number);
-            });
+        .handleAsync((number, call) -> {
+          long now = ring.now().toNanos();
+          long end = Math.max(now, workersFreeAt.remove()) + SECOND.toNanos();
+          workersFreeAt.add(end);
+          return after(Duration.ofNanos(end - now), number);
+        });
 
     // The handler first has to work off what it took before its bottleneck showed.
     assertThat(overload(40, 55, TIMEOUT)).isGreaterThanOrEqualTo(0.9 * 4);
@@ -161,17 +158,16 @@ class OverloadTest {
   void aHandlerThatDropsExpiredRequestsFromItsQueueKeepsItsThroughput() {
     PriorityQueue<Long> workersFreeAt = new PriorityQueue<>(List.of(0L, 0L, 0L, 0L));
     slow(server)
-        .handleAsync(
-            (number, call) -> {
-              long now = ring.now().toNanos();
-              long wait = Math.max(0, workersFreeAt.element() - now);
-              if (wait >= call.timeLeft().toNanos()) {
-                return after(call.timeLeft().plusMillis(10), number);
-              }
-              workersFreeAt.remove();
-              workersFreeAt.add(now + wait + SECOND.toNanos());
-              return after(SECOND.plusNanos(wait), number);
-            });
+        .handleAsync((number, call) -> {
+          long now = ring.now().toNanos();
+          long wait = Math.max(0, workersFreeAt.element() - now);
+          if (wait >= call.timeLeft().toNanos()) {
+            return after(call.timeLeft().plusMillis(10), number);
+          }
+          workersFreeAt.remove();
+          workersFreeAt.add(now + wait + SECOND.toNanos());
+          return after(SECOND.plusNanos(wait), number);
+        });
 
     assertThat(overload(40, 12, TIMEOUT)).isGreaterThanOrEqualTo(0.9 * 4);
   }

@@ -47,20 +47,15 @@ final class RollingRestartTest {
     return SimulatedRing.builder()
         .nodes(NODES)
         .inlineHandlers()
-        .beforeJoin(
-            node ->
-                node.services()
-                    .service("slow")
-                    .handleAsync((body, context) -> later(node, SLOW, body)))
-        .beforeJoin(
-            node ->
-                terms
-                    .apply(echo(node))
-                    .handleAsync(
-                        (number, call) -> {
-                          handled.add(number);
-                          return later(node, Duration.ofMillis(5), number);
-                        }));
+        .beforeJoin(node ->
+            node.services().service("slow").handleAsync((body, context) -> later(node, SLOW, body)))
+        .beforeJoin(node ->
+            terms
+                .apply(echo(node))
+                .handleAsync((number, call) -> {
+                  handled.add(number);
+                  return later(node, Duration.ofMillis(5), number);
+                }));
   }
 
   /** Calls through the nodes that are not restarting until {@code end} has completed. */

@@ -45,13 +45,12 @@ class SimulatedAdmissionTest {
     Duration takes = handled.isEmpty() ? TAKES.multipliedBy(SLOWED) : TAKES;
     handled.put(node.id(), 0);
     (isAnywhere ? service.anywhere() : service)
-        .handleAsync(
-            (image, call) -> {
-              handled.merge(node.id(), 1, Integer::sum);
-              CompletableFuture<Integer> done = new CompletableFuture<>();
-              node.clock().after(takes, () -> done.complete(image));
-              return done;
-            });
+        .handleAsync((image, call) -> {
+          handled.merge(node.id(), 1, Integer::sum);
+          CompletableFuture<Integer> done = new CompletableFuture<>();
+          node.clock().after(takes, () -> done.complete(image));
+          return done;
+        });
     return service;
   }
 
@@ -71,9 +70,8 @@ class SimulatedAdmissionTest {
     for (int i = 0; i < seconds * perSecond; i++) {
       ring.service(i % 5)
           .call("key " + i, i, CallOptions.timeout("1s"))
-          .handle(
-              (answer, failure) ->
-                  failure == null ? answered++ : failures.add(failure.getMessage()));
+          .handle((answer, failure) ->
+              failure == null ? answered++ : failures.add(failure.getMessage()));
       ring.run(Duration.ofNanos(1_000_000_000L / perSecond));
     }
     ring.run(Duration.ofSeconds(2));
@@ -131,11 +129,10 @@ class SimulatedAdmissionTest {
       String key =
           IntStream.range(0, 100)
               .mapToObj(i -> "key " + i)
-              .filter(
-                  each -> {
-                    ring.get(service.call(each, 0, how), how.timeout());
-                    return handled.get(ring.node(0).id()) > 0;
-                  })
+              .filter(each -> {
+                ring.get(service.call(each, 0, how), how.timeout());
+                return handled.get(ring.node(0).id()) > 0;
+              })
               .findFirst()
               .orElseThrow();
       service.call(key, 1, how);
@@ -184,11 +181,10 @@ class SimulatedAdmissionTest {
     return node.services()
         .service("pay", byte[].class, byte[].class)
         .needs(hasRoom ? ResourceRequest.cpu(0.5) : ResourceRequest.of("gpu", 1))
-        .handleAsync(
-            (order, call) -> {
-              answered++;
-              return new CompletableFuture<>();
-            });
+        .handleAsync((order, call) -> {
+          answered++;
+          return new CompletableFuture<>();
+        });
   }
 
   private void expectDoubt(SimulatedRing<?> ring, Runnable whileNodeOneHandles) {

@@ -96,10 +96,9 @@ final class SimulatedServiceTest {
     SimulatedRingBuilder<Object> builder =
         SimulatedRing.builder()
             .nodes(1)
-            .service(
-                node -> {
-                  throw new IllegalStateException("no flour");
-                });
+            .service(node -> {
+              throw new IllegalStateException("no flour");
+            });
 
     assertThatThrownBy(builder::start)
         .hasMessageContaining("no flour")
@@ -134,9 +133,8 @@ final class SimulatedServiceTest {
     AtomicInteger last = new AtomicInteger();
     node.services()
         .service("next")
-        .handle(
-            (request, context) ->
-                Integer.toString(last.incrementAndGet()).getBytes(StandardCharsets.UTF_8));
+        .handle((request, context) ->
+            Integer.toString(last.incrementAndGet()).getBytes(StandardCharsets.UTF_8));
     return node.services();
   }
 
@@ -144,16 +142,15 @@ final class SimulatedServiceTest {
   void theSeedsAreTriedUpToTheFirstThatFails() {
     List<Long> tried = new ArrayList<>();
 
-    assertThatThrownBy(
-            () ->
-                tickers()
-                    .forSeeds(
-                        1,
-                        9,
-                        ring -> {
-                          tried.add(ring.seed());
-                          assertThat(ring.seed()).isLessThan(3);
-                        }))
+    assertThatThrownBy(() ->
+            tickers()
+                .forSeeds(
+                    1,
+                    9,
+                    ring -> {
+                      tried.add(ring.seed());
+                      assertThat(ring.seed()).isLessThan(3);
+                    }))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("with seed 3");
     assertThat(tried).containsExactly(1L, 2L, 3L);

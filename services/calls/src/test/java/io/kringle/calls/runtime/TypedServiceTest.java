@@ -71,21 +71,19 @@ final class TypedServiceTest {
 
   private static KringleException.Kind kindOf(CompletionStage<?> failed) {
     return failed
-        .handle(
-            (answer, failure) ->
-                failure instanceof KringleException known
-                    ? known.kind()
-                    : ((KringleException) failure.getCause()).kind())
+        .handle((answer, failure) ->
+            failure instanceof KringleException known
+                ? known.kind()
+                : ((KringleException) failure.getCause()).kind())
         .toCompletableFuture()
         .join();
   }
 
   @Test
   void typedRequestsAndResponsesRoundTrip() {
-    atBoth(
-        node ->
-            at(node, Image.class, Thumb.class)
-                .handle(image -> new Thumb(image.name() + " " + image.width() / 10)));
+    atBoth(node ->
+        at(node, Image.class, Thumb.class)
+            .handle(image -> new Thumb(image.name() + " " + image.width() / 10)));
     for (int i = 0; i < 20; i++) {
       assertThat(
               join(
@@ -97,10 +95,9 @@ final class TypedServiceTest {
 
   @Test
   void callerAndHandlerMayUseDifferentVersionsOfType() {
-    atBoth(
-        node ->
-            at(node, Image.class, LargeImage.class)
-                .handle(image -> new LargeImage(image.name(), image.width(), 7, List.of("small"))));
+    atBoth(node ->
+        at(node, Image.class, LargeImage.class)
+            .handle(image -> new LargeImage(image.name(), image.width(), 7, List.of("small"))));
     KringleService<LargeImage, Image> service = at(caller, LargeImage.class, Image.class);
     assertThat(join(service.call("k", new LargeImage("p", 3, 4, List.of("x")), HOW)))
         .isEqualTo(new Image("p", 3));
@@ -142,14 +139,12 @@ final class TypedServiceTest {
   @Test
   void handlerContextHasKeyCallerAndTimeLeft() {
     BlockingQueue<CallContext> calls = new LinkedBlockingQueue<>();
-    atBoth(
-        node ->
-            at(node, String.class, String.class)
-                .handleAsync(
-                    (text, call) -> {
-                      calls.add(call);
-                      return CompletableFuture.completedFuture(text);
-                    }));
+    atBoth(node ->
+        at(node, String.class, String.class)
+            .handleAsync((text, call) -> {
+              calls.add(call);
+              return CompletableFuture.completedFuture(text);
+            }));
     KringleService<String, String> service = at(caller, String.class, String.class);
     assertThat(join(service.call("photo 17", "a", HOW))).isEqualTo("a");
     join(service.call("photo 17", "b", HOW));

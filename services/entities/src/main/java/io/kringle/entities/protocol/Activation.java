@@ -123,11 +123,10 @@ abstract class Activation {
     if (rejection.isPresent()) {
       respond.accept(rejection.get());
     } else {
-      handle.accept(
-          response -> {
-            release(size);
-            respond.accept(response);
-          });
+      handle.accept(response -> {
+        release(size);
+        respond.accept(response);
+      });
     }
   }
 

@@ -134,10 +134,9 @@ final class Draft {
   private Optional<EntityMetadata.Timer> started(TimerChange change, long shared) {
     return change
         .command()
-        .map(
-            command ->
-                new EntityMetadata.Timer(
-                    change.name(), clock.getAsLong() + change.delayMillis(), command, shared));
+        .map(command ->
+            new EntityMetadata.Timer(
+                change.name(), clock.getAsLong() + change.delayMillis(), command, shared));
   }
 
   void apply(Transition transition) {

@@ -278,11 +278,10 @@ final class DurableActivation extends Activation {
       Consumer<Result<RemoteBatch.Completed>> done =
           unlessLost(
               losses,
-              then(
-                  completed -> {
-                    contentType = completed.contentType();
-                    commit(input, completed.output());
-                  }));
+              then(completed -> {
+                contentType = completed.contentType();
+                commit(input, completed.output());
+              }));
       batch.evaluate(
           remote,
           result -> {

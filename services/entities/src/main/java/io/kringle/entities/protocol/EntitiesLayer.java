@@ -181,12 +181,11 @@ public final class EntitiesLayer implements Layer {
   public void health(HealthReport report) {
     warnings.health(report);
     List<EntityId> blocked = new ArrayList<>();
-    table.forEach(
-        activation -> {
-          if (activation.isBlocked()) {
-            blocked.add(activation.entity);
-          }
-        });
+    table.forEach(activation -> {
+      if (activation.isBlocked()) {
+        blocked.add(activation.entity);
+      }
+    });
     if (!blocked.isEmpty()) {
       report.warning(
           Finding.ENTITY_BLOCKED,
@@ -199,12 +198,11 @@ public final class EntitiesLayer implements Layer {
   @Override
   public void metrics(MetricsSnapshot metrics) {
     mailboxes()
-        .forEach(
-            (type, sizes) ->
-                metrics
-                    .series("entities.active", sizes.getCount(), "type", type)
-                    .series("entities.mailbox.messages", sizes.getSum(), "type", type)
-                    .series("entities.mailbox.largest", Math.max(0, sizes.getMax()), "type", type));
+        .forEach((type, sizes) ->
+            metrics
+                .series("entities.active", sizes.getCount(), "type", type)
+                .series("entities.mailbox.messages", sizes.getSum(), "type", type)
+                .series("entities.mailbox.largest", Math.max(0, sizes.getMax()), "type", type));
   }
 
   @Override
@@ -214,10 +212,9 @@ public final class EntitiesLayer implements Layer {
         mailboxes().entrySet().stream()
             .filter(type -> isVisible.test(type.getKey()))
             .limit(TypeReports.MAX_TYPES)
-            .map(
-                type ->
-                    TypeReports.write(
-                        type.getKey(), activations.applyAsLong(type.getKey()), type.getValue()))
+            .map(type ->
+                TypeReports.write(
+                    type.getKey(), activations.applyAsLong(type.getKey()), type.getValue()))
             .toList();
     if (!reports.isEmpty()) {
       resources.put(TypeReports.KIND, reports);
@@ -229,15 +226,14 @@ public final class EntitiesLayer implements Layer {
   private Map<String, IntSummaryStatistics> mailboxes() {
     Map<String, IntSummaryStatistics> mailboxes = new LinkedHashMap<>();
     types.get().forEach(type -> mailboxes.put(type, new IntSummaryStatistics()));
-    table.forEach(
-        activation -> {
-          // A guest is counted by the owner of its key.
-          if (activation.proxy() == 0) {
-            mailboxes
-                .computeIfAbsent(activation.entity.type(), type -> new IntSummaryStatistics())
-                .accept(activation.messages());
-          }
-        });
+    table.forEach(activation -> {
+      // A guest is counted by the owner of its key.
+      if (activation.proxy() == 0) {
+        mailboxes
+            .computeIfAbsent(activation.entity.type(), type -> new IntSummaryStatistics())
+            .accept(activation.messages());
+      }
+    });
     return mailboxes;
   }
 

@@ -181,11 +181,10 @@ final class EntityHost {
     isStopping = true;
     Alarm end = new Alarm(context.world(), done);
     end.within(STOP_TIMEOUT);
-    table.stopAll(
-        () -> {
-          if (end.isSet()) {
-            end.within(Duration.ZERO);
-          }
-        });
+    table.stopAll(() -> {
+      if (end.isSet()) {
+        end.within(Duration.ZERO);
+      }
+    });
   }
 }

@@ -47,20 +47,18 @@ record EntityRecords(Records records, Codec codec) {
   private Result<Stored> decode(EntityId entity, Records.Attached attached) {
     Optional<Bytes> state = attached.record().value();
     return metadata(attached.data())
-        .map(
-            metadata ->
-                Result.ok(
-                    new Stored(
-                        attached.record().version(),
-                        new EntitySnapshot(state, metadata, attached.hasOutlivedValue()),
-                        attached.record().contentType(),
-                        metadata.clock() + attached.age().toMillis(),
-                        state.map(Bytes::size).orElse(0) + attached.data().size())))
-        .orElseGet(
-            () ->
-                Result.failed(
-                    Failure.Kind.CORRUPT,
-                    "the record of " + entity + " was written by a later version of Kringle"));
+        .map(metadata ->
+            Result.ok(
+                new Stored(
+                    attached.record().version(),
+                    new EntitySnapshot(state, metadata, attached.hasOutlivedValue()),
+                    attached.record().contentType(),
+                    metadata.clock() + attached.age().toMillis(),
+                    state.map(Bytes::size).orElse(0) + attached.data().size())))
+        .orElseGet(() ->
+            Result.failed(
+                Failure.Kind.CORRUPT,
+                "the record of " + entity + " was written by a later version of Kringle"));
   }
 
   private Optional<EntityMetadata> metadata(Bytes data) {
@@ -119,13 +117,12 @@ record EntityRecords(Records records, Codec codec) {
         timeout,
         result ->
             done.accept(
-                result.map(
-                    record ->
-                        record
-                            .value()
-                            .flatMap(data -> decode(ArchivedReplies.class, data))
-                            .map(ArchivedReplies::replies)
-                            .orElse(List.of()))));
+                result.map(record ->
+                    record
+                        .value()
+                        .flatMap(data -> decode(ArchivedReplies.class, data))
+                        .map(ArchivedReplies::replies)
+                        .orElse(List.of()))));
   }
 
   /** Lists the entities of a type that have a state or an alarm, as all with a backlog do. */

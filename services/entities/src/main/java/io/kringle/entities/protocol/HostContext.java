@@ -46,11 +46,10 @@ record HostContext(
             .get()
             .beginInStack(
                 payer.orElse(FairShare.ANONYMOUS), GatewayCallers.record(entity.recordKey()));
-    write.accept(
-        result -> {
-          end.run();
-          done.accept(result);
-        });
+    write.accept(result -> {
+      end.run();
+      done.accept(result);
+    });
   }
 
   static boolean isDurable(Hosts.Host host) {

@@ -93,15 +93,11 @@ final class LostCommands {
           .map(LostCommands::hash)
           .distinct()
           .limit(MAX_COMMANDS)
-          .forEach(
-              command -> {
-                int count =
-                    Optional.ofNullable(next.remove(command)).map(Losses::count).orElse(0) + 1;
-                int doublings =
-                    Math.min(MAX_DOUBLINGS, Math.max(0, count - LostWork.SUSPECT_AFTER));
-                next.put(
-                    command, new Losses(count, clock.now() + (FIRST_PAUSE_NANOS << doublings)));
-              });
+          .forEach(command -> {
+            int count = Optional.ofNullable(next.remove(command)).map(Losses::count).orElse(0) + 1;
+            int doublings = Math.min(MAX_DOUBLINGS, Math.max(0, count - LostWork.SUSPECT_AFTER));
+            next.put(command, new Losses(count, clock.now() + (FIRST_PAUSE_NANOS << doublings)));
+          });
       next.keySet().stream()
           .limit(Math.max(0, next.size() - MAX_COMMANDS))
           .toList()

@@ -112,11 +112,10 @@ final class Maintenance {
               "the node is inspecting or changing too many entities; retry"));
       return;
     }
-    serve.accept(
-        response -> {
-          share.release(type, 0);
-          respond.accept(response);
-        });
+    serve.accept(response -> {
+      share.release(type, 0);
+      respond.accept(response);
+    });
   }
 
   private void attempt(Removal request, int conflicts, Consumer<Message> done) {

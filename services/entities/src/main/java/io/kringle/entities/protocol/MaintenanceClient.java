@@ -73,12 +73,11 @@ public record MaintenanceClient(Routing routing) {
     return new EntityBacklog(
         backlog.timers().stream()
             .sorted(Comparator.comparingLong(timer -> timer.due()))
-            .map(
-                timer ->
-                    new EntityBacklog.Timer(
-                        timer.name(),
-                        between(now, timer.due()),
-                        Envelope.open(timer.command()).payload()))
+            .map(timer ->
+                new EntityBacklog.Timer(
+                    timer.name(),
+                    between(now, timer.due()),
+                    Envelope.open(timer.command()).payload()))
             .toList(),
         backlog.outbox().stream().map(message -> describe(message, now)).toList());
   }

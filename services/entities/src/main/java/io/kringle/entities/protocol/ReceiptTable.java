@@ -216,10 +216,8 @@ final class ReceiptTable {
 
   List<Session> sessions() {
     List<Session> sessions = new ArrayList<>(callers.size());
-    callers.forEach(
-        (id, caller) ->
-            sessions.add(
-                new Session(id, caller.last, caller.expires, List.copyOf(caller.receipts))));
+    callers.forEach((id, caller) ->
+        sessions.add(new Session(id, caller.last, caller.expires, List.copyOf(caller.receipts))));
     return sessions;
   }
 

@@ -33,13 +33,12 @@ final class StuckEntities {
 
   void health(HealthReport health) {
     reports.values().removeIf(report -> clock.now() - report.time() > RETENTION_NANOS);
-    reports.forEach(
-        (entity, report) ->
-            health.action(
-                Finding.ENTITY_STUCK,
-                entity
-                    + " is stuck, and retries until its cause is fixed: "
-                    + report.problem()
-                    + "; to give up instead, see 'kringle entity backlog'"));
+    reports.forEach((entity, report) ->
+        health.action(
+            Finding.ENTITY_STUCK,
+            entity
+                + " is stuck, and retries until its cause is fixed: "
+                + report.problem()
+                + "; to give up instead, see 'kringle entity backlog'"));
   }
 }

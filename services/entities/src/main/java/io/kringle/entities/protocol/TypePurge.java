@@ -31,10 +31,9 @@ final class TypePurge {
 
   private Async<Long> purgeFrom(String from) {
     Async<Page> listing = done -> client.list(new ListEntities(type, from), done);
-    return listing.then(
-        page ->
-            Async.all(page.entities(), CONCURRENCY, this::purge)
-                .then(all -> page.next().map(this::purgeFrom).orElse(Async.of(purged))));
+    return listing.then(page ->
+        Async.all(page.entities(), CONCURRENCY, this::purge)
+            .then(all -> page.next().map(this::purgeFrom).orElse(Async.of(purged))));
   }
 
   private Async<Boolean> purge(EntityId entity) {

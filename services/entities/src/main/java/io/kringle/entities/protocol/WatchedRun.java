@@ -59,21 +59,19 @@ record WatchedRun<T>(
     Consumer<Result<T>> finish =
         result ->
             host.inStep()
-                .accept(
-                    () -> {
-                      if (limit.stop()) {
-                        if (result.isOk() && overdue.isEmpty()) {
-                          progress().finished();
-                        }
-                        done.accept(result);
-                      }
-                    });
+                .accept(() -> {
+                  if (limit.stop()) {
+                    if (result.isOk() && overdue.isEmpty()) {
+                      progress().finished();
+                    }
+                    done.accept(result);
+                  }
+                });
     limit.start();
-    type.execute(
-        () ->
-            Handlers.call(
-                () -> finish.accept(run(new WatchedHandler(type, entity.key(), watch, overdue))),
-                thrown -> finish.accept(failed(thrown))));
+    type.execute(() ->
+        Handlers.call(
+            () -> finish.accept(run(new WatchedHandler(type, entity.key(), watch, overdue))),
+            thrown -> finish.accept(failed(thrown))));
   }
 
   private Result<T> run(Evaluator handler) {

@@ -144,12 +144,11 @@ final class DurableType<S, C, R> implements HostedType.Durable {
     Optional<Bytes> next =
         effect
             .newState()
-            .map(
-                value ->
-                    EntityPayloads.readable(
-                        "the state",
-                        states,
-                        write(value, effect.isReplaced() ? Optional.empty() : stored)))
+            .map(value ->
+                EntityPayloads.readable(
+                    "the state",
+                    states,
+                    write(value, effect.isReplaced() ? Optional.empty() : stored)))
             .or(() -> effect.isDeleted() ? Optional.empty() : stored);
     List<Send> messages = new ArrayList<>(effect.messages().size());
     effect.messages().forEach(message -> messages.add(encode(message)));
@@ -229,9 +228,8 @@ final class DurableType<S, C, R> implements HostedType.Durable {
         delay.isNegative() || delay.isZero() ? 0 : delay.toMillis() + 2,
         timer
             .command()
-            .map(
-                value ->
-                    EntityPayloads.readable("a timer's command", commands, commands.write(value)))
+            .map(value ->
+                EntityPayloads.readable("a timer's command", commands, commands.write(value)))
             .map(command -> Envelope.seal(Headers.NONE, command)));
   }
 }

@@ -139,11 +139,10 @@ final class LiveEntities
     return () -> {
       if (types.remove(name, added)) {
         offersChanged.run();
-        context.inStep(
-            stack -> {
-              activations.remove(name);
-              stack.layer(EntitiesLayer.class).passivate(name);
-            });
+        context.inStep(stack -> {
+          activations.remove(name);
+          stack.layer(EntitiesLayer.class).passivate(name);
+        });
       }
     };
   }
@@ -200,16 +199,13 @@ final class LiveEntities
       Supplier<Q> request,
       Function<MaintenanceClient, BiConsumer<Q, Consumer<Result<T>>>> operation) {
     CallQueue calls = context.calls();
-    return calls.validating(
-        () -> {
-          Q valid = request.get();
-          return calls.ask(
-              "entity_manage",
-              (stack, done) ->
-                  operation
-                      .apply(stack.layer(EntitiesLayer.class).maintenance())
-                      .accept(valid, done));
-        });
+    return calls.validating(() -> {
+      Q valid = request.get();
+      return calls.ask(
+          "entity_manage",
+          (stack, done) ->
+              operation.apply(stack.layer(EntitiesLayer.class).maintenance()).accept(valid, done));
+    });
   }
 
   private HostedType adapt(EntityDefinition<?, ?> definition) {

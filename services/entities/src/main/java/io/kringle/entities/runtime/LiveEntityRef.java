@@ -52,33 +52,32 @@ record LiveEntityRef<C, R>(
   private KringleFuture<Optional<Bytes>> send(C command, boolean needsReply, CallOptions options) {
     Objects.requireNonNull(command, "the command is null");
     return node.calls()
-        .validating(
-            () -> {
-              try {
-                Bytes payload = EntityPayloads.limited("the command", commands.write(command));
-                EntityId entity = new EntityId(type, key);
-                ApiOperation operation = ApiOperation.call("entity", type, key);
-                String once = options.idempotencyKey().orElse("");
-                long fingerprint =
-                    checksKeys && !once.isEmpty()
-                        ? RequestKey.fingerprintOf(payload.array())
-                        : RequestKey.UNCHECKED;
-                return node.calls()
-                    .tracing()
-                    .send(
-                        operation,
-                        options.headers(),
-                        headers ->
-                            send(
-                                operation,
-                                entity,
-                                new Command(
-                                    Envelope.seal(headers, payload), needsReply, once, fingerprint),
-                                options.timeout()));
-              } catch (EntityPayloads.TooLargeException large) {
-                return node.calls().failed(ApiFailures.of(EntityPayloads.failure(large)));
-              }
-            });
+        .validating(() -> {
+          try {
+            Bytes payload = EntityPayloads.limited("the command", commands.write(command));
+            EntityId entity = new EntityId(type, key);
+            ApiOperation operation = ApiOperation.call("entity", type, key);
+            String once = options.idempotencyKey().orElse("");
+            long fingerprint =
+                checksKeys && !once.isEmpty()
+                    ? RequestKey.fingerprintOf(payload.array())
+                    : RequestKey.UNCHECKED;
+            return node.calls()
+                .tracing()
+                .send(
+                    operation,
+                    options.headers(),
+                    headers ->
+                        send(
+                            operation,
+                            entity,
+                            new Command(
+                                Envelope.seal(headers, payload), needsReply, once, fingerprint),
+                            options.timeout()));
+          } catch (EntityPayloads.TooLargeException large) {
+            return node.calls().failed(ApiFailures.of(EntityPayloads.failure(large)));
+          }
+        });
   }
 
   private KringleFuture<Optional<Bytes>> send(

@@ -33,9 +33,8 @@ record LiveSinks(Kringle node, Consumer<Runnable> inStep) implements Sinks {
                   payer,
                   List.of(resource(to)),
                   () -> start(to, position, Envelope.open(payload)).onLoop())
-              .whenComplete(
-                  (sent, thrown) ->
-                      later.accept(Optional.ofNullable(thrown).map(LiveSinks::failure)));
+              .whenComplete((sent, thrown) ->
+                  later.accept(Optional.ofNullable(thrown).map(LiveSinks::failure)));
     } catch (IllegalArgumentException | IllegalStateException unusable) {
       // The name is reserved, or the node lacks the feature.
       later.accept(Optional.of(failure(unusable)));

@@ -99,11 +99,9 @@ final class ActorEntitiesTest {
   private static KringleBuilder member(int maxActive) {
     return Kringle.builder()
         .set("entities.max-active", maxActive)
-        .beforeJoin(
-            node ->
-                node.entities()
-                    .register(
-                        ActorEntity.of(TYPE, system, ActorEntitiesTest::start, Request::new)));
+        .beforeJoin(node ->
+            node.entities()
+                .register(ActorEntity.of(TYPE, system, ActorEntitiesTest::start, Request::new)));
   }
 
   @BeforeAll

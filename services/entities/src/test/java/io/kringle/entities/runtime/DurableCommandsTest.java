@@ -66,9 +66,8 @@ final class DurableCommandsTest extends AccountRing {
     ring.lose(0.02);
     // Each lost or overtaken command stalls those behind it, for how long depends on the seed.
     IntStream.rangeClosed(1, 60)
-        .mapToObj(
-            amount ->
-                account(other("ann"), "ann").ask(new Deposit(amount), CallOptions.timeout(LIMIT)))
+        .mapToObj(amount ->
+            account(other("ann"), "ann").ask(new Deposit(amount), CallOptions.timeout(LIMIT)))
         .toList()
         .forEach(this::get);
     assertThat(stored(0, "ann").orElseThrow().deposits()).isEqualTo(upTo(60));

@@ -38,9 +38,8 @@ final class FanOutTest {
   private final SimulatedRing<Kringle> ring =
       SimulatedRing.builder()
           .nodes(3)
-          .beforeMemberJoin(
-              node ->
-                  node.entities().register(DurableEntity.of(TYPE, String.class, "", this::handle)))
+          .beforeMemberJoin(node ->
+              node.entities().register(DurableEntity.of(TYPE, String.class, "", this::handle)))
           .startIn(new Simulation(1, UnaryOperator.identity()), traffic);
 
   /** Counts the bytes of the sender's attachment that are read and written. */

@@ -65,15 +65,14 @@ class HotEntityTest extends AccountRing {
     counter(key)
         .ask(millis, CallOptions.timeout(Duration.ofSeconds(5)))
         .onLoop()
-        .whenComplete(
-            (reply, thrown) -> {
-              if (thrown == null) {
-                replies.add(reply);
-              } else {
-                failures.add(ApiFailures.of(thrown).kind());
-                refusalTimes.add(ring.now().minus(begun));
-              }
-            });
+        .whenComplete((reply, thrown) -> {
+          if (thrown == null) {
+            replies.add(reply);
+          } else {
+            failures.add(ApiFailures.of(thrown).kind());
+            refusalTimes.add(ring.now().minus(begun));
+          }
+        });
   }
 
   private void offer(int perSecond, int seconds) {

@@ -180,11 +180,10 @@ final class MessagesAndTimersTest extends AccountRing {
       case "delete" -> get(store.delete(key));
       case "transaction" ->
           get(
-              store.transact(
-                  transaction -> {
-                    transaction.delete(key);
-                    transaction.put("other", "1");
-                  }));
+              store.transact(transaction -> {
+                transaction.delete(key);
+                transaction.put("other", "1");
+              }));
       case "expiry" -> get(store.expire(key, Duration.ofMillis(100)));
       default -> get(store.put(key, state));
     }

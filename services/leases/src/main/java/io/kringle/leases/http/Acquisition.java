@@ -52,12 +52,11 @@ final class Acquisition {
             ? Optional.empty()
             : Optional.of(request.context().slots().takeForWaiting(request.caller()));
     CompletableFuture<DetachedLease> pending =
-        key.map(
-                once ->
-                    request
-                        .node()
-                        .feature(KeyedAcquisitions.class)
-                        .acquire(name, isPool, holder, ttl, wait, once))
+        key.map(once ->
+                request
+                    .node()
+                    .feature(KeyedAcquisitions.class)
+                    .acquire(name, isPool, holder, ttl, wait, once))
             .orElseGet(() -> source.acquire(holder, ttl, wait))
             .toCompletableFuture();
     slot.ifPresent(taken -> taken.onShutdown(() -> pending.cancel(false)));
@@ -74,15 +73,14 @@ final class Acquisition {
     // and the response.
     return request
         .after(pending)
-        .thenApply(
-            lease -> {
-              // With an idempotency key, the client may have got the lease through another node.
-              if (disconnected.isDone() && IdempotencyKey.text(request).isEmpty()) {
-                var unusedRelease = request.node().leases().release(lease.name(), lease.token());
-                throw new CancellationException();
-              }
-              return lease;
-            });
+        .thenApply(lease -> {
+          // With an idempotency key, the client may have got the lease through another node.
+          if (disconnected.isDone() && IdempotencyKey.text(request).isEmpty()) {
+            var unusedRelease = request.node().leases().release(lease.name(), lease.token());
+            throw new CancellationException();
+          }
+          return lease;
+        });
   }
 
   private static Response created(DetachedLease lease) {

@@ -84,9 +84,8 @@ public final class LeaseRoutes implements RouteProvider {
                 "revokes a lease, so that its holder loses it")
             .statuses(204, 409)
             .variables(integer("fence"))
-            .to(
-                (request, name, fence) ->
-                    noContent(request.node().leases().revoke(name, token(fence)))));
+            .to((request, name, fence) ->
+                noContent(request.node().leases().revoke(name, token(fence)))));
   }
 
   private static CompletionStage<Response> list(Request request) {
@@ -129,9 +128,8 @@ public final class LeaseRoutes implements RouteProvider {
                 .text("ring")
                 .map(ring -> leases.release(name, token(fence), ring))
                 .orElseGet(() -> leases.release(name, token(fence))))
-        .exceptionally(
-            thrown ->
-                isRepeatedRelease(request, thrown) ? Response.of(204) : Responses.failure(thrown));
+        .exceptionally(thrown ->
+            isRepeatedRelease(request, thrown) ? Response.of(204) : Responses.failure(thrown));
   }
 
   /**

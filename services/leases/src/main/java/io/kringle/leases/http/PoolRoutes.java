@@ -59,9 +59,8 @@ public final class PoolRoutes implements RouteProvider {
             .longRunning()
             .returns(Body.json(DetachedLease.class), 201)
             .responseHeaders("Location")
-            .to(
-                (request, name) ->
-                    Acquisition.serve(request, name, true, pool(request, name)::acquireDetached)),
+            .to((request, name) ->
+                Acquisition.serve(request, name, true, pool(request, name)::acquireDetached)),
         put("addPoolResource", LeasePaths.RESOURCE, ADMIN, "adds a leasable resource to a pool")
             .statuses(204)
             .to((request, name, resource) -> noContent(pool(request, name).add(resource))),
@@ -92,9 +91,8 @@ public final class PoolRoutes implements RouteProvider {
     return ok(
         request
             .after(pool(request, name).status(page.after(), page.limit()))
-            .thenApply(
-                pool ->
-                    new LeaseJson.ResourcePage(
-                        pool, page.next(pool.resources(), PoolStatus.Member::resource))));
+            .thenApply(pool ->
+                new LeaseJson.ResourcePage(
+                    pool, page.next(pool.resources(), PoolStatus.Member::resource))));
   }
 }

@@ -46,10 +46,9 @@ public final class SingletonRoutes implements RouteProvider {
     return ok(
         request
             .after(request.node().singletons().list(prefix, page.after(), page.limit()))
-            .thenApply(
-                found ->
-                    new LeaseJson.SlotPage(
-                        found.stream().flatMap(LeaseJson.Slot::allOf).toList(),
-                        page.next(found, SingletonStatus::name))));
+            .thenApply(found ->
+                new LeaseJson.SlotPage(
+                    found.stream().flatMap(LeaseJson.Slot::allOf).toList(),
+                    page.next(found, SingletonStatus::name))));
   }
 }

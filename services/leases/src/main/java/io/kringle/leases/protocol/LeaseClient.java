@@ -279,13 +279,12 @@ public final class LeaseClient {
 
   /** Withdraws the waits and repeats the withdrawals of an earlier instance of this node. */
   public void cleanUpAfter(LeaseClient earlier) {
-    earlier.shards.forEachUndelivered(
-        (collection, request) -> {
-          // A release by token is not repeated, because this instance may be in another ring.
-          if (request instanceof Withdraw withdrawal) {
-            shards.deliver(collection, withdrawal);
-          }
-        });
+    earlier.shards.forEachUndelivered((collection, request) -> {
+      // A release by token is not repeated, because this instance may be in another ring.
+      if (request instanceof Withdraw withdrawal) {
+        shards.deliver(collection, withdrawal);
+      }
+    });
     withdrawAll(
         earlier.leases.values().stream().filter(each -> each.state == State.WAITING).toList());
   }
@@ -325,12 +324,11 @@ public final class LeaseClient {
       byShard.computeIfAbsent(lease.shard, none -> new ArrayList<>()).add(lease);
     }
     int max = Withdraw.MAX_IDS;
-    byShard.forEach(
-        (shard, all) -> {
-          for (int from = 0; from < all.size(); from += max) {
-            withdraw(shard, withdrawal(all.subList(from, Math.min(all.size(), from + max))));
-          }
-        });
+    byShard.forEach((shard, all) -> {
+      for (int from = 0; from < all.size(); from += max) {
+        withdraw(shard, withdrawal(all.subList(from, Math.min(all.size(), from + max))));
+      }
+    });
   }
 
   /** Leaves the leases that are still held to expire, since their holders may be at work. */

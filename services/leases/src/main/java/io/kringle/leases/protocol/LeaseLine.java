@@ -45,13 +45,12 @@ final class LeaseLine {
   /** Returns the holders and waiters whose requests have this idempotency key. */
   Stream<StoredLease> withKey(RequestKey key) {
     return Stream.concat(holders.values().stream(), waiters.values().stream())
-        .filter(
-            lease ->
-                lease
-                    .request()
-                    .key()
-                    .filter(own -> own.high() == key.high() && own.low() == key.low())
-                    .isPresent());
+        .filter(lease ->
+            lease
+                .request()
+                .key()
+                .filter(own -> own.high() == key.high() && own.low() == key.low())
+                .isPresent());
   }
 
   void add(String resource) {
@@ -120,12 +119,11 @@ final class LeaseLine {
   /** Returns the waiters that are ready to start an instance, and run more than a given number. */
   List<StoredLease> busierThan(int running) {
     return waiters.values().stream()
-        .filter(
-            each ->
-                each.request()
-                    .bid()
-                    .filter(bid -> bid.isReady() && bid.running() > running)
-                    .isPresent())
+        .filter(each ->
+            each.request()
+                .bid()
+                .filter(bid -> bid.isReady() && bid.running() > running)
+                .isPresent())
         .toList();
   }
 

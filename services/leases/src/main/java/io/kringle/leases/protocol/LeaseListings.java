@@ -41,11 +41,10 @@ record LeaseListings(LeaseTable table, long time) {
         .takeWhile(line -> line.name.startsWith(prefix))
         .filter(line -> kind != Kind.LEASE || !line.holders.isEmpty())
         .limit(query.limit())
-        .map(
-            line ->
-                kind == Kind.LEASE
-                    ? row(line, line.name)
-                    : new Listed(line.name, false, Optional.empty()))
+        .map(line ->
+            kind == Kind.LEASE
+                ? row(line, line.name)
+                : new Listed(line.name, false, Optional.empty()))
         .toList();
   }
 

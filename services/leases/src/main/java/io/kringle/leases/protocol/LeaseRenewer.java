@@ -113,16 +113,15 @@ final class LeaseRenewer {
     leases.stream().filter(lease -> lease.hasLapsed(now)).toList().forEach(client::onLost);
     Map<Integer, ShardLeases> byShard = unchanged.orElseGet(() -> collect(now));
     Map<Long, Map<Integer, ShardLeases>> byArc = new LinkedHashMap<>();
-    byShard.forEach(
-        (shard, leases) -> {
-          schedule(leases.shortestTtl);
-          Long arc = arcs.get(shard);
-          if (arc == null) {
-            send(shard, leases);
-          } else {
-            byArc.computeIfAbsent(arc, none -> new TreeMap<>()).put(shard, leases);
-          }
-        });
+    byShard.forEach((shard, leases) -> {
+      schedule(leases.shortestTtl);
+      Long arc = arcs.get(shard);
+      if (arc == null) {
+        send(shard, leases);
+      } else {
+        byArc.computeIfAbsent(arc, none -> new TreeMap<>()).put(shard, leases);
+      }
+    });
     byArc.values().forEach(batch -> send(batch, maxAgeMillis(batch)));
   }
 
@@ -182,13 +181,12 @@ final class LeaseRenewer {
           }
           // The remaining shards may have been split off to an arc that works.
           batch.remove(addressed);
-          batch.forEach(
-              (shard, leases) -> {
-                if (arcs.remove(shard) != null) {
-                  // Leases may have ended or been granted in the meantime.
-                  send(shard, new ShardLeases(shard, leases.all, world.clock()));
-                }
-              });
+          batch.forEach((shard, leases) -> {
+            if (arcs.remove(shard) != null) {
+              // Leases may have ended or been granted in the meantime.
+              send(shard, new ShardLeases(shard, leases.all, world.clock()));
+            }
+          });
         });
   }
 
@@ -228,12 +226,11 @@ final class LeaseRenewer {
         .filter(lease -> lease.spec.key().isPresent())
         .forEach(lease -> ids.putIfAbsent(lease.token, lease.id));
     return notices.stream()
-        .map(
-            notice ->
-                ids.containsKey(notice.token())
-                    ? new LeaseMessage.Granted(
-                        ids.get(notice.token()), notice.token(), notice.resource())
-                    : notice)
+        .map(notice ->
+            ids.containsKey(notice.token())
+                ? new LeaseMessage.Granted(
+                    ids.get(notice.token()), notice.token(), notice.resource())
+                : notice)
         .toList();
   }
 

@@ -92,13 +92,12 @@ public final class LeasesLayer implements Layer {
   private Async<Integer> read(int shard, ListNames query, List<Listed> found) {
     Async<NamePage> read =
         done -> shards.call(LeaseShards.ALL.collection(shard), query, LeaseShards.TIMEOUT, done);
-    return read.map(
-        page -> {
-          List<Listed> merged = LeaseListings.merge(List.of(found, page.rows()), query.limit());
-          found.clear();
-          found.addAll(merged);
-          return page.lastShard();
-        });
+    return read.map(page -> {
+      List<Listed> merged = LeaseListings.merge(List.of(found, page.rows()), query.limit());
+      found.clear();
+      found.addAll(merged);
+      return page.lastShard();
+    });
   }
 
   @Override

@@ -227,13 +227,12 @@ final class ShardLeader implements ServiceState {
   Result<Applied> withdraw(Withdraw request) {
     request
         .ids()
-        .forEach(
-            id ->
-                table
-                    .leaseWithId(id)
-                    .filter(lease -> lease.isOpenTo(request.client()))
-                    .filter(lease -> !(lease.isHeld() && lease.isRepeated()))
-                    .ifPresent(this::remove));
+        .forEach(id ->
+            table
+                .leaseWithId(id)
+                .filter(lease -> lease.isOpenTo(request.client()))
+                .filter(lease -> !(lease.isHeld() && lease.isRepeated()))
+                .ifPresent(this::remove));
     if (request.isInDoubt()) {
       table.put(table.withdrawn().plus(request.ids()));
     }
@@ -242,11 +241,10 @@ final class ShardLeader implements ServiceState {
 
   Result<Queued> renewDetached(RenewDetached request) {
     return detached(request.name(), request.token())
-        .then(
-            lease ->
-                table.isRenewable(lease)
-                    ? commit(confirm(lease), false)
-                    : notHeld(request.name(), request.token(), "was revoked"));
+        .then(lease ->
+            table.isRenewable(lease)
+                ? commit(confirm(lease), false)
+                : notHeld(request.name(), request.token(), "was revoked"));
   }
 
   Result<Applied> releaseDetached(ReleaseDetached request) {
@@ -260,11 +258,10 @@ final class ShardLeader implements ServiceState {
 
   Result<Applied> revoke(Revoke request) {
     return held(request.name(), request.token())
-        .then(
-            lease -> {
-              table.put(lease.revoked());
-              return commit();
-            });
+        .then(lease -> {
+          table.put(lease.revoked());
+          return commit();
+        });
   }
 
   private Result<StoredLease> held(String name, long token) {
@@ -278,12 +275,11 @@ final class ShardLeader implements ServiceState {
 
   private Result<StoredLease> detached(String name, long token) {
     return held(name, token)
-        .then(
-            lease ->
-                lease.request().isDetached()
-                    ? Result.ok(lease)
-                    : notHeld(
-                        name, token, "belongs to a node, which renews it; it can only be revoked"));
+        .then(lease ->
+            lease.request().isDetached()
+                ? Result.ok(lease)
+                : notHeld(
+                    name, token, "belongs to a node, which renews it; it can only be revoked"));
   }
 
   private static <R> Result<R> notHeld(String name, long token, String reason) {
@@ -335,11 +331,10 @@ final class ShardLeader implements ServiceState {
     line.next()
         .filter(first -> !table.counter().isRecovering() && expiry.remaining(first) > 0)
         .map(first -> first.granted(line.freeFor(first.request()).orElseThrow(), expiry.arcTime()))
-        .ifPresent(
-            lease -> {
-              table.put(lease);
-              granted.add(lease);
-            });
+        .ifPresent(lease -> {
+          table.put(lease);
+          granted.add(lease);
+        });
   }
 
   private Result<Applied> commit() {

@@ -131,17 +131,13 @@ final class HeldLeases {
     var unused =
         context
             .calls()
-            .cleanUp(
-                (stack, done) -> {
-                  clientOf(stack)
-                      .releaseAll(
-                          leases.stream()
-                              .filter(LiveLease::mayPassOn)
-                              .map(LiveLease::local)
-                              .toList());
-                  done.accept(Result.ok(true));
-                  taken.complete(null);
-                })
+            .cleanUp((stack, done) -> {
+              clientOf(stack)
+                  .releaseAll(
+                      leases.stream().filter(LiveLease::mayPassOn).map(LiveLease::local).toList());
+              done.accept(Result.ok(true));
+              taken.complete(null);
+            })
             .whenComplete((none, failure) -> taken.complete(null));
     return taken;
   }

@@ -80,11 +80,10 @@ final class LiveLeases implements KringleLeases, KeyedAcquisitions, FeatureRunti
   }
 
   KringleFuture<Lease> acquire(String name, boolean isPool, Duration ttl, Duration wait) {
-    return calls.validating(
-        () -> {
-          LeaseSpec spec = new LeaseSpec(name, isPool, ttl, wait, Optional.empty());
-          return acquireAs(spec, this::hold, lease -> orTimeout(spec, lease));
-        });
+    return calls.validating(() -> {
+      LeaseSpec spec = new LeaseSpec(name, isPool, ttl, wait, Optional.empty());
+      return acquireAs(spec, this::hold, lease -> orTimeout(spec, lease));
+    });
   }
 
   @Override
@@ -93,12 +92,11 @@ final class LiveLeases implements KringleLeases, KeyedAcquisitions, FeatureRunti
   }
 
   KringleFuture<Optional<Lease>> tryAcquire(String name, boolean isPool, Duration ttl) {
-    return calls.validating(
-        () ->
-            acquireAs(
-                new LeaseSpec(name, isPool, ttl, Duration.ZERO, Optional.empty()),
-                this::hold,
-                Result::ok));
+    return calls.validating(() ->
+        acquireAs(
+            new LeaseSpec(name, isPool, ttl, Duration.ZERO, Optional.empty()),
+            this::hold,
+            Result::ok));
   }
 
   @Override
@@ -125,20 +123,19 @@ final class LiveLeases implements KringleLeases, KeyedAcquisitions, FeatureRunti
       Duration ttl,
       Duration wait,
       Optional<RequestKey> key) {
-    return calls.validating(
-        () -> {
-          LeaseSpec spec = new LeaseSpec(name, isPool, ttl, wait, Optional.of(holder)).withKey(key);
-          return acquireAs(
-              spec,
-              (stack, local) ->
-                  new DetachedLease(
-                      name,
-                      local.granted().resource(),
-                      local.granted().token(),
-                      LeaseSpec.validity(ttl),
-                      ringOf(stack)),
-              lease -> orTimeout(spec, lease));
-        });
+    return calls.validating(() -> {
+      LeaseSpec spec = new LeaseSpec(name, isPool, ttl, wait, Optional.of(holder)).withKey(key);
+      return acquireAs(
+          spec,
+          (stack, local) ->
+              new DetachedLease(
+                  name,
+                  local.granted().resource(),
+                  local.granted().token(),
+                  LeaseSpec.validity(ttl),
+                  ringOf(stack)),
+          lease -> orTimeout(spec, lease));
+    });
   }
 
   /** Acquires a lease. If the caller leaves, the lease is released in any state. */
@@ -204,12 +201,10 @@ final class LiveLeases implements KringleLeases, KeyedAcquisitions, FeatureRunti
             : "the lease %s did not become free within %s";
     return lease
         .map(Result::ok)
-        .orElseGet(
-            () ->
-                Result.failed(
-                    Failure.Kind.TIMEOUT,
-                    form.formatted(
-                        Names.abbreviate(spec.name()), DurationText.of(spec.maxWait()))));
+        .orElseGet(() ->
+            Result.failed(
+                Failure.Kind.TIMEOUT,
+                form.formatted(Names.abbreviate(spec.name()), DurationText.of(spec.maxWait()))));
   }
 
   @Override
@@ -273,12 +268,11 @@ final class LiveLeases implements KringleLeases, KeyedAcquisitions, FeatureRunti
 
   /** Sends a request to the shard of a name, unless the name or the request is invalid. */
   <R extends Message> KringleFuture<R> call(String name, Supplier<LeaderRequest<R>> request) {
-    return calls.validating(
-        () -> {
-          LeaseFields.name("name", name);
-          LeaderRequest<R> valid = request.get();
-          return calls.ask("lease_manage", (stack, done) -> layer(stack).call(name, valid, done));
-        });
+    return calls.validating(() -> {
+      LeaseFields.name("name", name);
+      LeaderRequest<R> valid = request.get();
+      return calls.ask("lease_manage", (stack, done) -> layer(stack).call(name, valid, done));
+    });
   }
 
   /** Validates a name, and runs an operation in a step of the node if it is in the given ring. */
@@ -287,37 +281,35 @@ final class LiveLeases implements KringleLeases, KeyedAcquisitions, FeatureRunti
       Optional<String> ring,
       String name,
       BiConsumer<ProtocolStack, Consumer<Result<T>>> operation) {
-    return calls.validating(
-        () -> {
-          LeaseFields.name("name", name);
-          return calls.urgent(
-              timer,
-              (stack, done) -> {
-                if (ring.isEmpty() || ring.get().equals(ringOf(stack))) {
-                  operation.accept(stack, done);
-                } else if (stack.ringId().isEmpty()) {
-                  done.accept(
-                      Result.failed(Failure.Kind.UNAVAILABLE, "this node is not in a ring yet"));
-                } else {
-                  done.accept(
-                      Result.failed(
-                          Failure.Kind.NOT_HELD,
-                          "the lease was granted by another ring than that of this node"));
-                }
-              });
-        });
+    return calls.validating(() -> {
+      LeaseFields.name("name", name);
+      return calls.urgent(
+          timer,
+          (stack, done) -> {
+            if (ring.isEmpty() || ring.get().equals(ringOf(stack))) {
+              operation.accept(stack, done);
+            } else if (stack.ringId().isEmpty()) {
+              done.accept(
+                  Result.failed(Failure.Kind.UNAVAILABLE, "this node is not in a ring yet"));
+            } else {
+              done.accept(
+                  Result.failed(
+                      Failure.Kind.NOT_HELD,
+                      "the lease was granted by another ring than that of this node"));
+            }
+          });
+    });
   }
 
   @Override
   public KringleFuture<Optional<LeaseStatus>> status(String name) {
     return call(name, () -> new LeaseMessage.ListNames(Kind.LEASE, name, "", 1))
         .onLoop()
-        .thenApply(
-            page ->
-                page.rows().stream()
-                    .filter(row -> row.name().equals(name))
-                    .findFirst()
-                    .flatMap(row -> statusOf(name, row)));
+        .thenApply(page ->
+            page.rows().stream()
+                .filter(row -> row.name().equals(name))
+                .findFirst()
+                .flatMap(row -> statusOf(name, row)));
   }
 
   @Override
@@ -336,28 +328,26 @@ final class LiveLeases implements KringleLeases, KeyedAcquisitions, FeatureRunti
   }
 
   KringleFuture<List<Listed>> names(Kind kind, String prefix, String after, int limit) {
-    return calls.validating(
-        () -> {
-          LeaseMessage.ListNames query = new LeaseMessage.ListNames(kind, prefix, after, limit);
-          return calls.ask("lease_manage", (stack, done) -> layer(stack).list(query, done));
-        });
+    return calls.validating(() -> {
+      LeaseMessage.ListNames query = new LeaseMessage.ListNames(kind, prefix, after, limit);
+      return calls.ask("lease_manage", (stack, done) -> layer(stack).list(query, done));
+    });
   }
 
   static Optional<LeaseStatus> statusOf(String name, Listed row) {
     return row.lease()
-        .map(
-            lease ->
-                new LeaseStatus(
-                    name,
-                    row.name(),
-                    lease.holder(),
-                    lease.node().toString(),
-                    lease.client().map(VerifiedClient::toApi),
-                    lease.token(),
-                    Duration.ofMillis(lease.ageMillis()),
-                    Duration.ofMillis(lease.ttlMillis()),
-                    lease.isRevoked(),
-                    lease.waiters()));
+        .map(lease ->
+            new LeaseStatus(
+                name,
+                row.name(),
+                lease.holder(),
+                lease.node().toString(),
+                lease.client().map(VerifiedClient::toApi),
+                lease.token(),
+                Duration.ofMillis(lease.ageMillis()),
+                Duration.ofMillis(lease.ttlMillis()),
+                lease.isRevoked(),
+                lease.waiters()));
   }
 
   @Override

@@ -62,10 +62,8 @@ record LivePool(LiveLeases leases, String name) implements KringlePool {
         page.free(),
         page.waiters(),
         page.rows().stream()
-            .map(
-                row ->
-                    new PoolStatus.Member(
-                        row.name(), row.isRemoved(), LiveLeases.statusOf(name, row)))
+            .map(row ->
+                new PoolStatus.Member(row.name(), row.isRemoved(), LiveLeases.statusOf(name, row)))
             .toList());
   }
 }

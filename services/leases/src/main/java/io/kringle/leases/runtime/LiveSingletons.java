@@ -99,12 +99,11 @@ final class LiveSingletons implements KringleSingletons {
     return leases
         .call(name, () -> new LeaseMessage.ListSlots(name))
         .onLoop()
-        .thenApply(
-            page ->
-                new SingletonStatus(
-                    name,
-                    page.waiters(),
-                    page.rows().stream().map(row -> LiveLeases.statusOf(name, row)).toList()));
+        .thenApply(page ->
+            new SingletonStatus(
+                name,
+                page.waiters(),
+                page.rows().stream().map(row -> LiveLeases.statusOf(name, row)).toList()));
   }
 
   void restarted() {
@@ -154,14 +153,13 @@ final class LiveSingletons implements KringleSingletons {
               .calls()
               .probe(this::connect)
               .onLoop()
-              .whenComplete(
-                  (none, thrown) -> {
-                    if (thrown instanceof KringleException failure
-                        && (failure.kind() == KringleException.Kind.OVERLOADED
-                            || failure.kind() == KringleException.Kind.UNAVAILABLE)) {
-                      context.loopClock().after(RETRY_DELAY, this::connect);
-                    }
-                  });
+              .whenComplete((none, thrown) -> {
+                if (thrown instanceof KringleException failure
+                    && (failure.kind() == KringleException.Kind.OVERLOADED
+                        || failure.kind() == KringleException.Kind.UNAVAILABLE)) {
+                  context.loopClock().after(RETRY_DELAY, this::connect);
+                }
+              });
     }
 
     private boolean connect(ProtocolStack stack) {

@@ -58,11 +58,10 @@ final class SingletonInstance implements SingletonSlot {
   }
 
   private void close(AutoCloseable job) {
-    call(
-        () -> {
-          job.close();
-          return job;
-        });
+    call(() -> {
+      job.close();
+      return job;
+    });
     owner.closed(this);
     lease.close();
     closed.complete(null);

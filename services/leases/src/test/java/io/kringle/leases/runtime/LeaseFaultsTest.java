@@ -203,11 +203,10 @@ class LeaseFaultsTest extends LeaseRing {
 
     get(ring.node(survivor).describe())
         .arcs()
-        .forEach(
-            arc -> {
-              var recovery = ring.node(survivor).recover(arc.number(), RecoveryConsent.LOSE_WRITES);
-              assertThat(get(recovery).recovered()).isTrue();
-            });
+        .forEach(arc -> {
+          var recovery = ring.node(survivor).recover(arc.number(), RecoveryConsent.LOSE_WRITES);
+          assertThat(get(recovery).recovered()).isTrue();
+        });
     CompletableFuture<Lease> waiter = enqueue(survivor, "a");
     assertFails(UNAVAILABLE, at(survivor).tryAcquire("a", TTL))
         .withMessageContaining("leases.recovery-delay");

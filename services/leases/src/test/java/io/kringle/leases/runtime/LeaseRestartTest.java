@@ -44,11 +44,10 @@ class LeaseRestartTest {
       AtomicReference<Duration> previous = new AtomicReference<>(lease.remaining());
       // The remaining time rises only with a renewal.
       Await.await()
-          .until(
-              () -> {
-                Duration left = lease.remaining();
-                return left.compareTo(previous.getAndSet(left)) > 0;
-              });
+          .until(() -> {
+            Duration left = lease.remaining();
+            return left.compareTo(previous.getAndSet(left)) > 0;
+          });
       assertThat(leases.tryAcquire("a", TTL).await()).isEmpty();
       Await.await().until(() -> leases.status("b").await().orElseThrow().waiters() == 0);
       lease.release().await();

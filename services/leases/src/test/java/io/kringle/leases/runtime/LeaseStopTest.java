@@ -82,11 +82,10 @@ class LeaseStopTest extends LeaseRing {
 
   @Test
   void hangingExpiryCallbackDelaysStopOnlyBriefly() {
-    holder.onLost(
-        () -> {
-          notices.add(ring.now());
-          clock.sleep(Duration.ofDays(1));
-        });
+    holder.onLost(() -> {
+      notices.add(ring.now());
+      clock.sleep(Duration.ofDays(1));
+    });
 
     ring.get(ring.stop(0), Duration.ofSeconds(5));
 

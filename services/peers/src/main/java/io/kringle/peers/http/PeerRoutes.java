@@ -46,10 +46,9 @@ public final class PeerRoutes implements RouteProvider {
             .to((request, id) -> noContent(request.node().peers().remember(id))),
         delete("forgetPeer", PeerPaths.PEER, ADMIN, "makes this node forget a peer")
             .statuses(204, 404)
-            .to(
-                (request, id) ->
-                    noContentOr404(
-                        request.node().peers().forget(id), "node " + id + " is not remembered")),
+            .to((request, id) ->
+                noContentOr404(
+                    request.node().peers().forget(id), "node " + id + " is not remembered")),
         post("requestPeer", PeerPaths.REQUESTS, PUBLISH, "sends a request to a peer's handler")
             .parameters(duration("timeout"))
             .statuses(200, 404, 413, 415, 422, 429, 502)
@@ -73,12 +72,11 @@ public final class PeerRoutes implements RouteProvider {
                     .node()
                     .peers()
                     .connect(id)
-                    .thenCompose(
-                        channel -> {
-                          try (channel) {
-                            return channel.request(body, timeout);
-                          }
-                        }))
+                    .thenCompose(channel -> {
+                      try (channel) {
+                        return channel.request(body, timeout);
+                      }
+                    }))
         .thenApply(Responses::bytes)
         .exceptionally(Responses::callFailure);
   }

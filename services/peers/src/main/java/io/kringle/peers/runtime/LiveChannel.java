@@ -34,14 +34,13 @@ record LiveChannel(
 
   @Override
   public KringleFuture<byte[]> request(byte[] payload, Duration timeout) {
-    return calls.validating(
-        () -> {
-          Duration limit = Arguments.timeout(timeout);
-          return submit(
-              "peer_request",
-              payload,
-              (bytes, sender, done) -> channel.request(bytes, limit, sender, done));
-        });
+    return calls.validating(() -> {
+      Duration limit = Arguments.timeout(timeout);
+      return submit(
+          "peer_request",
+          payload,
+          (bytes, sender, done) -> channel.request(bytes, limit, sender, done));
+    });
   }
 
   private interface Transmission {
@@ -62,14 +61,12 @@ record LiveChannel(
             ApiOperation.of(name),
             Lane.NONE,
             details::exception,
-            inOwner(
-                done ->
-                    operation.start(
-                        copy,
-                        new OutgoingChannel.Sender(
-                            isCancelled::get,
-                            (code, body) -> details.serviceError(code, body, types)),
-                        result -> done.accept(result.map(b -> b.array().clone())))));
+            inOwner(done ->
+                operation.start(
+                    copy,
+                    new OutgoingChannel.Sender(
+                        isCancelled::get, (code, body) -> details.serviceError(code, body, types)),
+                    result -> done.accept(result.map(b -> b.array().clone())))));
     calls.whenCancelled(call, () -> isCancelled.set(true));
     return call;
   }

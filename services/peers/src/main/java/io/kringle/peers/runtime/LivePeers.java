@@ -150,14 +150,13 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
                         peer,
                         opened ->
                             done.accept(
-                                opened.map(
-                                    channel ->
-                                        new LiveChannel(
-                                            calls,
-                                            context.payloadTypes(),
-                                            stack,
-                                            channel,
-                                            peer.toString())))));
+                                opened.map(channel ->
+                                    new LiveChannel(
+                                        calls,
+                                        context.payloadTypes(),
+                                        stack,
+                                        channel,
+                                        peer.toString())))));
     return calls.own(opening, PeerChannel::close);
   }
 
@@ -210,18 +209,14 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
     return calls.expose(
         change
             .onLoop()
-            .thenCompose(
-                result ->
-                    store
-                        .map(PeerStore::written)
-                        .orElse(CompletableFuture.completedFuture(null))
-                        .thenCompose(
-                            // The change has been made, even if the node has closed since.
-                            written ->
-                                calls
-                                    .read(stack -> result)
-                                    .onLoop()
-                                    .exceptionally(closed -> result))));
+            .thenCompose(result ->
+                store
+                    .map(PeerStore::written)
+                    .orElse(CompletableFuture.completedFuture(null))
+                    .thenCompose(
+                        // The change has been made, even if the node has closed since.
+                        written ->
+                            calls.read(stack -> result).onLoop().exceptionally(closed -> result))));
   }
 
   @Override
@@ -239,18 +234,16 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
   }
 
   private <T> KringleFuture<T> withPeer(String id, Operation<T> operation) {
-    return calls.validating(
-        () -> {
-          Id peer = Id.ofHex(Objects.requireNonNull(id, "the id is null"));
-          return calls.ask(
-              (stack, done) -> {
-                if (peer.equals(stack.ring().self().id())) {
-                  done.accept(Result.failed(Failure.Kind.INVALID, id + " is this node's own id"));
-                } else {
-                  operation.run(stack, peer, done);
-                }
-              });
-        });
+    return calls.validating(() -> {
+      Id peer = Id.ofHex(Objects.requireNonNull(id, "the id is null"));
+      return calls.ask((stack, done) -> {
+        if (peer.equals(stack.ring().self().id())) {
+          done.accept(Result.failed(Failure.Kind.INVALID, id + " is this node's own id"));
+        } else {
+          operation.run(stack, peer, done);
+        }
+      });
+    });
   }
 
   private static PeersLayer layer(ProtocolStack stack) {

@@ -213,10 +213,8 @@ final class ModelHost implements PathSockets {
   public Optional<Path> path(Id id) {
     return Optional.ofNullable(links.get(id))
         .filter(link -> link.current != null)
-        .map(
-            link ->
-                new Path(
-                    link.current.kind, link.remote, internet.host(id).stack.ringId().isPresent()));
+        .map(link ->
+            new Path(link.current.kind, link.remote, internet.host(id).stack.ringId().isPresent()));
   }
 
   @Override

@@ -46,104 +46,97 @@ class NatSimulationTest {
 
   @Test
   void twoConeNatsHolePunchWithinTwoSecondsAndFreeRelayCircuit() {
-    forEachSeed(
-        net -> {
-          ModelHost a = net.client(net.nat(CONE));
-          ModelHost b = net.client(net.nat(CONE));
-          Conversation conversation = talk(net, a, b);
-          awaitPath(net, a, b, PathKind.PUNCHED, 2);
-          conversation.awaitNext(ofSeconds(1));
-          assertThat(net.members).allMatch(member -> member.nat().stats().circuits() == 0);
-        });
+    forEachSeed(net -> {
+      ModelHost a = net.client(net.nat(CONE));
+      ModelHost b = net.client(net.nat(CONE));
+      Conversation conversation = talk(net, a, b);
+      awaitPath(net, a, b, PathKind.PUNCHED, 2);
+      conversation.awaitNext(ofSeconds(1));
+      assertThat(net.members).allMatch(member -> member.nat().stats().circuits() == 0);
+    });
   }
 
   @Test
   void aSymmetricNatStaysRelayedAfterOneAttempt() {
-    forEachSeed(
-        net -> {
-          ModelHost a = net.client(net.nat(SYMMETRIC));
-          ModelHost b = net.client(net.nat(net.random.nextBoolean() ? CONE : SYMMETRIC));
-          Conversation conversation = talk(net, a, b);
-          net.simulation.run(ofSeconds(15));
-          conversation.awaitNext(ofSeconds(1));
-          assertThat(a.pathTo(b)).contains(PathKind.RELAYED);
-          assertThat(a.nat().publicAddress()).isEmpty();
-          assertThat(a.nat().stats().punchAttempts()).isEqualTo(1);
-        });
+    forEachSeed(net -> {
+      ModelHost a = net.client(net.nat(SYMMETRIC));
+      ModelHost b = net.client(net.nat(net.random.nextBoolean() ? CONE : SYMMETRIC));
+      Conversation conversation = talk(net, a, b);
+      net.simulation.run(ofSeconds(15));
+      conversation.awaitNext(ofSeconds(1));
+      assertThat(a.pathTo(b)).contains(PathKind.RELAYED);
+      assertThat(a.nat().publicAddress()).isEmpty();
+      assertThat(a.nat().stats().punchAttempts()).isEqualTo(1);
+    });
   }
 
   @Test
   void twoNodesBehindOneNatUseTheirPrivateAddresses() {
-    forEachSeed(
-        net -> {
-          ModelNat nat = net.nat(SYMMETRIC);
-          ModelHost a = net.client(nat);
-          ModelHost b = net.client(nat);
-          talk(net, a, b);
-          awaitPath(net, a, b, PathKind.DIRECT, 1);
-        });
+    forEachSeed(net -> {
+      ModelNat nat = net.nat(SYMMETRIC);
+      ModelHost a = net.client(nat);
+      ModelHost b = net.client(nat);
+      talk(net, a, b);
+      awaitPath(net, a, b, PathKind.DIRECT, 1);
+    });
   }
 
   @Test
   void aNodeThatTwoMembersCanDialBackAsksItsPeerToDial() {
-    forEachSeed(
-        net -> {
-          ModelHost open = net.client(net.nat(FORWARDING));
-          ModelHost closed = net.client(net.nat(CONE));
-          net.simulation.run(ofSeconds(8));
-          assertThat(open.nat().isReachable()).isTrue();
-          assertThat(closed.nat().isReachable()).isFalse();
-          talk(net, open, closed);
-          assertThat(open.pathTo(closed)).contains(PathKind.DIRECT);
-          assertThat(open.nat().stats().relayedPaths()).isZero();
-        });
+    forEachSeed(net -> {
+      ModelHost open = net.client(net.nat(FORWARDING));
+      ModelHost closed = net.client(net.nat(CONE));
+      net.simulation.run(ofSeconds(8));
+      assertThat(open.nat().isReachable()).isTrue();
+      assertThat(closed.nat().isReachable()).isFalse();
+      talk(net, open, closed);
+      assertThat(open.pathTo(closed)).contains(PathKind.DIRECT);
+      assertThat(open.nat().stats().relayedPaths()).isZero();
+    });
   }
 
   @Test
   void messagesResumeWithinFiveSecondsOfAFlushAndThePathIsPunchedAgain() {
-    forEachSeed(
-        net -> {
-          ModelHost a = net.client(net.nat(CONE));
-          ModelHost b = net.client(net.nat(CONE));
-          Conversation conversation = talk(net, a, b);
-          awaitPath(net, a, b, PathKind.PUNCHED, 2);
-          net.flush(net.random.nextBoolean() ? a.nat : b.nat);
-          conversation.awaitNext(ofSeconds(5));
-          awaitPath(net, a, b, PathKind.PUNCHED, 2);
-        });
+    forEachSeed(net -> {
+      ModelHost a = net.client(net.nat(CONE));
+      ModelHost b = net.client(net.nat(CONE));
+      Conversation conversation = talk(net, a, b);
+      awaitPath(net, a, b, PathKind.PUNCHED, 2);
+      net.flush(net.random.nextBoolean() ? a.nat : b.nat);
+      conversation.awaitNext(ofSeconds(5));
+      awaitPath(net, a, b, PathKind.PUNCHED, 2);
+    });
   }
 
   @Test
   void messagesResumeWithinFiveSecondsOfTheRelaysDeath() {
-    forEachSeed(
-        net -> {
-          ModelHost a = net.client(net.nat(SYMMETRIC));
-          ModelHost b = net.client(net.nat(SYMMETRIC));
-          Conversation conversation = talk(net, a, b);
-          ModelHost relay =
-              net.members.stream()
-                  .filter(member -> member.nat().stats().circuits() > 0)
-                  .findFirst()
-                  .orElseThrow();
-          net.kill(relay, net.random.nextBoolean());
-          conversation.awaitNext(ofSeconds(5));
-          net.await(
-              "replacing the reservation",
-              () -> b.nat().relays().size() == 2 && !b.nat().relays().contains(relay.peer),
-              ofSeconds(5));
-        });
+    forEachSeed(net -> {
+      ModelHost a = net.client(net.nat(SYMMETRIC));
+      ModelHost b = net.client(net.nat(SYMMETRIC));
+      Conversation conversation = talk(net, a, b);
+      ModelHost relay =
+          net.members.stream()
+              .filter(member -> member.nat().stats().circuits() > 0)
+              .findFirst()
+              .orElseThrow();
+      net.kill(relay, net.random.nextBoolean());
+      conversation.awaitNext(ofSeconds(5));
+      net.await(
+          "replacing the reservation",
+          () -> b.nat().relays().size() == 2 && !b.nat().relays().contains(relay.peer),
+          ofSeconds(5));
+    });
   }
 
   @Test
   void aMemberBehindANatJoinsAndIsReachedByAClient() {
-    forEachSeed(
-        net -> {
-          ModelHost member = net.join(net.start(Endpoint::ofUnreachableMember, net.nat(SYMMETRIC)));
-          ModelHost client = net.client(net.nat(SYMMETRIC));
-          talk(net, client, member);
-          assertThat(net.members)
-              .allMatch(other -> other.stack.ring().leafSet().contains(member.peer.id()));
-        });
+    forEachSeed(net -> {
+      ModelHost member = net.join(net.start(Endpoint::ofUnreachableMember, net.nat(SYMMETRIC)));
+      ModelHost client = net.client(net.nat(SYMMETRIC));
+      talk(net, client, member);
+      assertThat(net.members)
+          .allMatch(other -> other.stack.ring().leafSet().contains(member.peer.id()));
+    });
   }
 
   @Test

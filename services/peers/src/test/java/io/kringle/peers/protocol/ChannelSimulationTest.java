@@ -113,10 +113,9 @@ class ChannelSimulationTest {
   void aRestartIsReportedAndRepeatsNothing() {
     for (long seed = 1; seed <= 25; seed++) {
       stream(seed, true);
-      outcomes.forEach(
-          (number, outcome) ->
-              assertThat(outcome)
-                  .isIn("OUTCOME_UNKNOWN", number < handled.size() ? "OK" : "UNAVAILABLE"));
+      outcomes.forEach((number, outcome) ->
+          assertThat(outcome)
+              .isIn("OUTCOME_UNKNOWN", number < handled.size() ? "OK" : "UNAVAILABLE"));
       assertThat(outcomes.get(MESSAGES - 1)).isNotEqualTo("OK");
     }
   }

@@ -29,27 +29,24 @@ final class ExpectedPeerErrorsTest {
   private List<KringleFuture<?>> callsThatThrow(ServiceException error) {
     ring.node(1)
         .peers()
-        .onMessage(
-            message -> {
-              throw error;
-            });
+        .onMessage(message -> {
+          throw error;
+        });
     ring.node(1)
         .peers()
-        .onRequest(
-            request -> {
-              throw error;
-            });
+        .onRequest(request -> {
+          throw error;
+        });
     return List.of(channel.send("message"), channel.request(new byte[0], LIMIT));
   }
 
   @Test
   void senderReceivesCodeAndBody() {
     assertThat(callsThatThrow(new ServiceException("closed", "until noon")))
-        .allSatisfy(
-            call ->
-                assertThatExceptionOfType(ServiceException.class)
-                    .isThrownBy(() -> ring.get(call, LIMIT))
-                    .returns("closed", ServiceException::code)
-                    .returns("until noon", error -> error.body(String.class)));
+        .allSatisfy(call ->
+            assertThatExceptionOfType(ServiceException.class)
+                .isThrownBy(() -> ring.get(call, LIMIT))
+                .returns("closed", ServiceException::code)
+                .returns("until noon", error -> error.body(String.class)));
   }
 }

@@ -90,18 +90,16 @@ public final class SagaRoutes implements RouteProvider {
                 ADMIN,
                 "retries the failed compensation (undo action) of a stuck saga")
             .statuses(204, 404, 409)
-            .to(
-                (request, name, id) ->
-                    noContentOr404(conflicting(saga(request, name).retry(id)), missing(name, id))),
+            .to((request, name, id) ->
+                noContentOr404(conflicting(saga(request, name).retry(id)), missing(name, id))),
         post(
                 "skipCompensation",
                 SagaPaths.SKIP,
                 ADMIN,
                 "skips the failed compensation (undo action) of a stuck saga")
             .statuses(204, 404, 409)
-            .to(
-                (request, name, id) ->
-                    noContentOr404(conflicting(saga(request, name).skip(id)), missing(name, id))));
+            .to((request, name, id) ->
+                noContentOr404(conflicting(saga(request, name).skip(id)), missing(name, id))));
   }
 
   private static KringleSaga<byte[]> saga(Request request, String name) {
@@ -151,11 +149,10 @@ public final class SagaRoutes implements RouteProvider {
         request
             .query()
             .duration("wait", Duration.ofMillis(1), SagaJson.MAX_WAIT)
-            .map(
-                wait ->
-                    saga.outcome(id, wait)
-                        .thenApply(Optional::of)
-                        .exceptionallyCompose(failure -> saga.find(id)))
+            .map(wait ->
+                saga.outcome(id, wait)
+                    .thenApply(Optional::of)
+                    .exceptionallyCompose(failure -> saga.find(id)))
             .orElseGet(() -> saga.find(id));
     return okOr404(request.after(status), missing(name, id));
   }

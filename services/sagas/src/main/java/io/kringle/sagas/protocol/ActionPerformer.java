@@ -94,10 +94,9 @@ final class ActionPerformer implements TaskPerformer {
     Duration running =
         Optional.ofNullable(actions.get(run.token()))
             .flatMap(action -> action.handlerSince)
-            .map(
-                since ->
-                    Duration.ofMillis(
-                        (node.world().now() - since + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI))
+            .map(since ->
+                Duration.ofMillis(
+                    (node.world().now() - since + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI))
             .orElse(Duration.ZERO);
     return handler
         .flatMap(each -> each.sinceHeartbeat(run))

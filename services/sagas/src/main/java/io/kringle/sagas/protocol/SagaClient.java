@@ -166,12 +166,11 @@ public record SagaClient(World world, ServiceClient client, Tasks tasks) {
     SagaRecord saga = view.saga();
     List<SagaStatus.Step> steps =
         IntStream.range(0, saga.plan().size())
-            .mapToObj(
-                index ->
-                    new SagaStatus.Step(
-                        saga.plan().get(index).name(),
-                        saga.progress().steps().get(index),
-                        view.result(index).map(Bytes::array)))
+            .mapToObj(index ->
+                new SagaStatus.Step(
+                    saga.plan().get(index).name(),
+                    saga.progress().steps().get(index),
+                    view.result(index).map(Bytes::array)))
             .toList();
     return new SagaStatus(
         saga.name(),

@@ -69,13 +69,12 @@ final class SagaTable {
     items
         .all(SagaRecord.class, RECORD)
         .map(CollectionView.Found::item)
-        .forEach(
-            saga -> {
-              index(saga);
-              if (saga.state().isActive()) {
-                active.add(saga);
-              }
-            });
+        .forEach(saga -> {
+          index(saga);
+          if (saga.state().isActive()) {
+            active.add(saga);
+          }
+        });
     List<Finished> byAge =
         finished.stream().sorted(Comparator.comparingLong(Finished::at)).toList();
     finished.clear();
@@ -256,9 +255,8 @@ final class SagaTable {
       draft.remove(key(RECORD, oldest.id()));
       draft.remove(payloadKey(oldest.id(), INPUT));
       find(oldest.id())
-          .ifPresent(
-              saga ->
-                  saga.plan().forEach(step -> draft.remove(payloadKey(saga.id(), step.name()))));
+          .ifPresent(saga ->
+              saga.plan().forEach(step -> draft.remove(payloadKey(saga.id(), step.name()))));
       removed++;
     }
     if (removed > 0 && items.change(draft).isEmpty()) {

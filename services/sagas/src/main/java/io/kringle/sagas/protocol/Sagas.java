@@ -141,12 +141,11 @@ public final class Sagas implements Layer {
     List<String> stuck =
         tables()
             .filter(table -> table.count(SagaState.STUCK) > 0)
-            .map(
-                table ->
-                    "sagas named '"
-                        + table.name()
-                        + "' are stuck: see 'saga list --state stuck', then 'saga retry' or 'saga"
-                        + " skip'")
+            .map(table ->
+                "sagas named '"
+                    + table.name()
+                    + "' are stuck: see 'saga list --state stuck', then 'saga retry' or 'saga"
+                    + " skip'")
             .toList();
     tasks.reportHandlers(report);
     report.actions(Finding.SAGA_STUCK, stuck, "saga list --state stuck");

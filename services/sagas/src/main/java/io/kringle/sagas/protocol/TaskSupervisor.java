@@ -96,13 +96,12 @@ final class TaskSupervisor {
     tasks.find(
         saga.queue(),
         task,
-        guarded(
-            result -> {
-              if (!isStopped && result instanceof Result.Ok<Optional<TaskStatus>> found) {
-                inspect(found.value());
-              }
-              checkLater();
-            }));
+        guarded(result -> {
+          if (!isStopped && result instanceof Result.Ok<Optional<TaskStatus>> found) {
+            inspect(found.value());
+          }
+          checkLater();
+        }));
   }
 
   private void enqueue() {
@@ -112,15 +111,14 @@ final class TaskSupervisor {
         saga.queue(),
         Bytes.of(context.host().codec().encode(ticket)),
         saga.options().unique(key),
-        guarded(
-            result -> {
-              if (result instanceof Result.Ok<EnqueuedTask> enqueued) {
-                task = enqueued.value().id();
-                checkLater();
-              } else {
-                checkAfter(MIN_INTERVAL);
-              }
-            }));
+        guarded(result -> {
+          if (result instanceof Result.Ok<EnqueuedTask> enqueued) {
+            task = enqueued.value().id();
+            checkLater();
+          } else {
+            checkAfter(MIN_INTERVAL);
+          }
+        }));
   }
 
   private <T> Consumer<T> guarded(Consumer<T> callback) {

@@ -85,13 +85,12 @@ record LiveAction(
   @Override
   public <R> R result(String name, Class<R> type) {
     return findResult(name, type)
-        .orElseThrow(
-            () ->
-                new NonRetryableException(
-                    "step '"
-                        + name
-                        + "' has no result: it has not succeeded, returns no value, or was not in"
-                        + " the definition when the saga started; use findResult"));
+        .orElseThrow(() ->
+            new NonRetryableException(
+                "step '"
+                    + name
+                    + "' has no result: it has not succeeded, returns no value, or was not in"
+                    + " the definition when the saga started; use findResult"));
   }
 
   @Override

@@ -51,27 +51,26 @@ record LiveSaga<T>(
     Objects.requireNonNull(headers, "the headers are null");
     Objects.requireNonNull(id, "the id is null");
     Objects.requireNonNull(input, "the input is null");
-    return calls.validating(
-        () -> {
-          Bytes bytes = Bytes.of(type.write(input));
-          if (bytes.size() > KringleSagas.MAX_INPUT_BYTES) {
-            return calls.failed(
-                new KringleException(
-                    KringleException.Kind.TOO_LARGE,
-                    "the input has "
-                        + bytes.size()
-                        + " bytes; the maximum is "
-                        + KringleSagas.MAX_INPUT_BYTES));
-          }
-          Optional<LiveDefinition.Registered> local = definition.get();
-          local.ifPresent(defined -> LiveAction.read("the input", defined.input(), bytes));
-          List<PlannedStep> plan = local.map(LiveDefinition.Registered::plan).orElse(List.of());
-          PayloadType<?> reader =
-              local.<PayloadType<?>>map(LiveDefinition.Registered::input).orElse(type);
-          return send(id, bytes, headers, plan)
-              .onLoop()
-              .exceptionallyCompose(failure -> unlessRepeated(failure, id, reader, bytes));
-        });
+    return calls.validating(() -> {
+      Bytes bytes = Bytes.of(type.write(input));
+      if (bytes.size() > KringleSagas.MAX_INPUT_BYTES) {
+        return calls.failed(
+            new KringleException(
+                KringleException.Kind.TOO_LARGE,
+                "the input has "
+                    + bytes.size()
+                    + " bytes; the maximum is "
+                    + KringleSagas.MAX_INPUT_BYTES));
+      }
+      Optional<LiveDefinition.Registered> local = definition.get();
+      local.ifPresent(defined -> LiveAction.read("the input", defined.input(), bytes));
+      List<PlannedStep> plan = local.map(LiveDefinition.Registered::plan).orElse(List.of());
+      PayloadType<?> reader =
+          local.<PayloadType<?>>map(LiveDefinition.Registered::input).orElse(type);
+      return send(id, bytes, headers, plan)
+          .onLoop()
+          .exceptionallyCompose(failure -> unlessRepeated(failure, id, reader, bytes));
+    });
   }
 
   private KringleFuture<Boolean> send(
@@ -135,13 +134,12 @@ record LiveSaga<T>(
 
   @Override
   public KringleFuture<SagaStatus> outcome(String id, Duration timeout) {
-    return calls.validating(
-        () -> {
-          Duration checked = TaskOptions.DEFAULT.timeout(timeout).timeout();
-          SagaLimits.checkName("id", id);
-          SagaLimits.checkName("name", name);
-          return await(new SagaMessage.AwaitSaga(name, id), checked);
-        });
+    return calls.validating(() -> {
+      Duration checked = TaskOptions.DEFAULT.timeout(timeout).timeout();
+      SagaLimits.checkName("id", id);
+      SagaLimits.checkName("name", name);
+      return await(new SagaMessage.AwaitSaga(name, id), checked);
+    });
   }
 
   /** Not timed: a wait that runs out is no failure of the ring. */
@@ -165,15 +163,14 @@ record LiveSaga<T>(
 
   @Override
   public KringleFuture<List<SagaStatus>> list(Set<SagaState> states, String after, int limit) {
-    return calls.validating(
-        () -> {
-          if (!after.isEmpty()) {
-            SagaLimits.checkName("id", after);
-          }
-          SagaMessage.ListSagas request =
-              new SagaMessage.ListSagas(name, states.stream().sorted().toList(), after, limit);
-          return ask(manage(""), (client, done) -> client.list(request, done));
-        });
+    return calls.validating(() -> {
+      if (!after.isEmpty()) {
+        SagaLimits.checkName("id", after);
+      }
+      SagaMessage.ListSagas request =
+          new SagaMessage.ListSagas(name, states.stream().sorted().toList(), after, limit);
+      return ask(manage(""), (client, done) -> client.list(request, done));
+    });
   }
 
   @Override
@@ -192,11 +189,10 @@ record LiveSaga<T>(
   }
 
   private <R> KringleFuture<R> ask(String id, BiConsumer<SagaClient, Consumer<Result<R>>> request) {
-    return calls.validating(
-        () -> {
-          SagaLimits.checkName("id", id);
-          return ask(manage(id), request);
-        });
+    return calls.validating(() -> {
+      SagaLimits.checkName("id", id);
+      return ask(manage(id), request);
+    });
   }
 
   private <R> KringleFuture<R> ask(

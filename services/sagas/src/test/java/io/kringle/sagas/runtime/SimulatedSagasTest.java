@@ -130,11 +130,10 @@ class SimulatedSagasTest {
               throw new IllegalStateException("busy");
             })
         .maxAttempts(3)
-        .compensate(
-            (input, saga) -> {
-              keys.addAll(List.of(saga.stepKey(), saga.idempotencyKey()));
-              calls.add("hotel " + saga.findResult("hotel", Seat.class));
-            })
+        .compensate((input, saga) -> {
+          keys.addAll(List.of(saga.stepKey(), saga.idempotencyKey()));
+          calls.add("hotel " + saga.findResult("hotel", Seat.class));
+        })
         .step("car", log("car"))
         .compensate(log("no car"))
         .register();
@@ -162,12 +161,11 @@ class SimulatedSagasTest {
         .step("flight", (input, saga) -> {})
         .compensate((input, saga) -> calls.add(input))
         .step("hotel", SimulatedSagasTest::refuse)
-        .compensate(
-            (input, saga) -> {
-              if (broken.contains(input)) {
-                throw new IllegalStateException("no answer");
-              }
-            })
+        .compensate((input, saga) -> {
+          if (broken.contains(input)) {
+            throw new IllegalStateException("no answer");
+          }
+        })
         .maxAttempts(2)
         .register();
 

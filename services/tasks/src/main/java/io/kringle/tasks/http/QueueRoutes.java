@@ -94,9 +94,8 @@ public final class QueueRoutes implements RouteProvider {
                 "retries all [dead tasks](#removing-tasks-and-queues)")
             .longRunning()
             .returns(TaskJson.Retried.class)
-            .to(
-                (request, name) ->
-                    ok(queue(request, name).retryDead().thenApply(TaskJson.Retried::new))),
+            .to((request, name) ->
+                ok(queue(request, name).retryDead().thenApply(TaskJson.Retried::new))),
         delete("removeDeadTask", TaskPaths.DEAD_TASK, PUBLISH, "removes a dead task")
             .statuses(204, 404)
             .to(QueueRoutes::removeDead),
@@ -147,13 +146,12 @@ public final class QueueRoutes implements RouteProvider {
   private static CompletionStage<Response> setRetryPolicy(Request request, String name) {
     RetryPolicy policy =
         TaskRoutes.retryPolicy(request.query())
-            .orElseThrow(
-                () ->
-                    badRequest(
-                        "specify at least one of "
-                            + TaskParameters.RETRY_POLICY.stream()
-                                .map(Parameter::name)
-                                .collect(Collectors.joining(", "))));
+            .orElseThrow(() ->
+                badRequest(
+                    "specify at least one of "
+                        + TaskParameters.RETRY_POLICY.stream()
+                            .map(Parameter::name)
+                            .collect(Collectors.joining(", "))));
     return noContent(queue(request, name).retryPolicy(policy));
   }
 

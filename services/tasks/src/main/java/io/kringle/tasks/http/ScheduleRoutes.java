@@ -73,9 +73,8 @@ public final class ScheduleRoutes implements RouteProvider {
         get("getSchedule", TaskPaths.SCHEDULE, READ, "returns the status of a schedule")
             .statuses(200, 404)
             .returns(ScheduleStatus.class)
-            .to(
-                (request, queue, name) ->
-                    okOr404(of(request, queue).find(name), missing(queue, name))),
+            .to((request, queue, name) ->
+                okOr404(of(request, queue).find(name), missing(queue, name))),
         change(
             delete("deleteSchedule", TaskPaths.SCHEDULE, PUBLISH, "deletes a schedule"),
             KringleSchedules::remove),
@@ -92,9 +91,8 @@ public final class ScheduleRoutes implements RouteProvider {
       BiFunction<KringleSchedules<byte[]>, String, CompletionStage<Boolean>> change) {
     return route
         .statuses(204, 404)
-        .to(
-            (request, queue, name) ->
-                noContentOr404(change.apply(of(request, queue), name), missing(queue, name)));
+        .to((request, queue, name) ->
+            noContentOr404(change.apply(of(request, queue), name), missing(queue, name)));
   }
 
   private static KringleSchedules<byte[]> of(Request request, String queue) {

@@ -115,20 +115,19 @@ public final class TaskRoutes implements RouteProvider {
     if (query.text("in").isPresent() && query.text("at").isPresent()) {
       throw badRequest("specify the parameter 'in' or 'at', but not both");
     }
-    return validated(
-        () ->
-            new TaskOptions(
-                query.duration("in", Duration.ZERO, max).orElse(defaults.delay()),
-                query.instant("at"),
-                query.text("unique"),
-                query.text("tenant").orElse(defaults.tenant()),
-                query.count("priority").orElse(defaults.priority()),
-                query.count("max-attempts").orElse(defaults.maxAttempts()),
-                query.duration("timeout", MIN_TIMEOUT, max).orElse(defaults.timeout()),
-                query.duration("expire-after", MIN_TIMEOUT, max),
-                query.text("lane"),
-                retryPolicy(query),
-                request.messageHeaders()));
+    return validated(() ->
+        new TaskOptions(
+            query.duration("in", Duration.ZERO, max).orElse(defaults.delay()),
+            query.instant("at"),
+            query.text("unique"),
+            query.text("tenant").orElse(defaults.tenant()),
+            query.count("priority").orElse(defaults.priority()),
+            query.count("max-attempts").orElse(defaults.maxAttempts()),
+            query.duration("timeout", MIN_TIMEOUT, max).orElse(defaults.timeout()),
+            query.duration("expire-after", MIN_TIMEOUT, max),
+            query.text("lane"),
+            retryPolicy(query),
+            request.messageHeaders()));
   }
 
   /** Returns the policy, if any of its parameters is given. The others then have their defaults. */
@@ -147,13 +146,12 @@ public final class TaskRoutes implements RouteProvider {
             .orElse(
                 Collections.min(List.of(defaults.initialDelay(), max.orElse(defaults.maxDelay()))));
     return Optional.of(
-        validated(
-            () ->
-                new RetryPolicy(
-                    initial,
-                    query.decimal("retry-factor").orElse(defaults.factor()),
-                    max.orElse(Collections.max(List.of(initial, defaults.maxDelay()))),
-                    query.decimal("retry-jitter").orElse(defaults.jitter()))));
+        validated(() ->
+            new RetryPolicy(
+                initial,
+                query.decimal("retry-factor").orElse(defaults.factor()),
+                max.orElse(Collections.max(List.of(initial, defaults.maxDelay()))),
+                query.decimal("retry-jitter").orElse(defaults.jitter()))));
   }
 
   private static CompletionStage<Response> enqueue(Request request, String name) {
@@ -163,16 +161,13 @@ public final class TaskRoutes implements RouteProvider {
             KringleQueue.MAX_TASK_BYTES,
             body ->
                 IdempotencyKey.of(request, body)
-                    .map(
-                        key ->
-                            enqueueOnce(
-                                    request, name, List.of(new TaskRequest<>(body, options)), key)
-                                .get(0))
+                    .map(key ->
+                        enqueueOnce(request, name, List.of(new TaskRequest<>(body, options)), key)
+                            .get(0))
                     .orElseGet(() -> queue(request, name).enqueue(body, options)))
-        .thenApply(
-            task ->
-                json(task.isNew() ? 201 : 200, task)
-                    .header("Location", request.path() + "/" + task.id()));
+        .thenApply(task ->
+            json(task.isNew() ? 201 : 200, task)
+                .header("Location", request.path() + "/" + task.id()));
   }
 
   private static List<KringleFuture<EnqueuedTask>> enqueueOnce(
@@ -237,22 +232,21 @@ public final class TaskRoutes implements RouteProvider {
   private static CompletableFuture<TaskJson.Result> result(CompletionStage<EnqueuedTask> enqueued) {
     return enqueued
         .toCompletableFuture()
-        .handle(
-            (task, failure) -> {
-              if (failure == null) {
-                return new TaskJson.Result(
-                    task.isNew() ? 201 : 200,
-                    Optional.of(task.id()),
-                    Optional.empty(),
-                    Optional.empty());
-              }
-              ProblemJson problem = ProblemException.of(failure).json();
-              return new TaskJson.Result(
-                  problem.status(),
-                  Optional.empty(),
-                  Optional.of(problem.type()),
-                  Optional.of(problem.detail()));
-            });
+        .handle((task, failure) -> {
+          if (failure == null) {
+            return new TaskJson.Result(
+                task.isNew() ? 201 : 200,
+                Optional.of(task.id()),
+                Optional.empty(),
+                Optional.empty());
+          }
+          ProblemJson problem = ProblemException.of(failure).json();
+          return new TaskJson.Result(
+              problem.status(),
+              Optional.empty(),
+              Optional.of(problem.type()),
+              Optional.of(problem.detail()));
+        });
   }
 
   private static CompletionStage<Response> list(Request request, String name) {
@@ -291,12 +285,11 @@ public final class TaskRoutes implements RouteProvider {
     }
     return queue(request, name)
         .find(id)
-        .thenApply(
-            found ->
-                found
-                    .map(task -> task.state().name().toLowerCase(Locale.ROOT))
-                    .map(state -> problem(409, "task " + id + " is " + state + ": " + rule))
-                    .orElseGet(() -> problem(404, missing(name, id))));
+        .thenApply(found ->
+            found
+                .map(task -> task.state().name().toLowerCase(Locale.ROOT))
+                .map(state -> problem(409, "task " + id + " is " + state + ": " + rule))
+                .orElseGet(() -> problem(404, missing(name, id))));
   }
 
   private static String missing(String name, String id) {
@@ -362,14 +355,13 @@ public final class TaskRoutes implements RouteProvider {
         result
             .released()
             .thenCompose(released -> result)
-            .whenComplete(
-                (output, failure) -> {
-                  if (failure == null) {
-                    outcome.complete(Optional.of(output).filter(bytes -> bytes.length > 0));
-                  } else {
-                    outcome.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((output, failure) -> {
+              if (failure == null) {
+                outcome.complete(Optional.of(output).filter(bytes -> bytes.length > 0));
+              } else {
+                outcome.completeExceptionally(failure);
+              }
+            });
     return outcome;
   }
 }

@@ -94,11 +94,10 @@ public record RingSchedules(PartitionClient requests, String queue) {
   private Async<List<ScheduleStatus>> listAfter(List<ScheduleStatus> listed) {
     String after = listed.isEmpty() ? "" : listed.get(listed.size() - 1).name();
     return send(new ScheduleMessage.ListSchedules(queue, after))
-        .then(
-            page -> {
-              page.schedules().forEach(each -> listed.add(status(each)));
-              return page.schedules().isEmpty() ? Async.of(List.copyOf(listed)) : listAfter(listed);
-            });
+        .then(page -> {
+          page.schedules().forEach(each -> listed.add(status(each)));
+          return page.schedules().isEmpty() ? Async.of(List.copyOf(listed)) : listAfter(listed);
+        });
   }
 
   /** Pauses or resumes a schedule; false if it does not exist. */

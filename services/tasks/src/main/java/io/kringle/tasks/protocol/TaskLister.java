@@ -31,13 +31,12 @@ record TaskLister(PartitionClient requests, String queue, TaskFilter kind, int m
     Async<TaskMessage.TaskPage> read =
         requests.request(
             queue, partition, new TaskMessage.ListTasks(queue, kind, after, max - listed.size()));
-    return read.then(
-        page -> {
-          for (TaskMessage.TaskInfo task : page.tasks()) {
-            listed.add(status(Partitions.externalId(partition, task.id()), task));
-          }
-          return list(partition + 1, partitions, "", listed);
-        });
+    return read.then(page -> {
+      for (TaskMessage.TaskInfo task : page.tasks()) {
+        listed.add(status(Partitions.externalId(partition, task.id()), task));
+      }
+      return list(partition + 1, partitions, "", listed);
+    });
   }
 
   static TaskStatus status(String id, TaskMessage.TaskInfo task) {

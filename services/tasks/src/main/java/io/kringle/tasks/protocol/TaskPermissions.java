@@ -97,8 +97,7 @@ public final class TaskPermissions {
         Requirement.in(collection -> Partitions.find(queue, collection).isPresent());
     return Requirement.in(collection -> CollectionKind.of(collection).equals(kind))
         .and(Requirement.name(owner.apply(queue), roles))
-        .and(
-            sender ->
-                sender.grant().topics().contains("") ? Optional.empty() : isOfQueue.check(sender));
+        .and(sender ->
+            sender.grant().topics().contains("") ? Optional.empty() : isOfQueue.check(sender));
   }
 }

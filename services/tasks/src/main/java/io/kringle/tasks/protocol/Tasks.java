@@ -369,13 +369,12 @@ public final class Tasks implements Layer {
   /** Returns the queues that have a suspended partition here; its id if the name is unreadable. */
   private List<String> suspended(Predicate<String> isVisible) {
     return leaders.suspended().stream()
-        .flatMap(
-            items -> {
-              Optional<String> name = new SuspendedPartition(items).queue();
-              return isVisible.test(name.orElse(""))
-                  ? Stream.of(name.orElse(items.id().toString()))
-                  : Stream.empty();
-            })
+        .flatMap(items -> {
+          Optional<String> name = new SuspendedPartition(items).queue();
+          return isVisible.test(name.orElse(""))
+              ? Stream.of(name.orElse(items.id().toString()))
+              : Stream.empty();
+        })
         .distinct()
         .limit(MAX_LISTED_QUEUES)
         .toList();

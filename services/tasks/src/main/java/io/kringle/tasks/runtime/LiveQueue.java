@@ -64,26 +64,24 @@ record LiveQueue<T>(
 
   @Override
   public KringleFuture<Void> create(int partitions) {
-    return calls.validating(
-        () -> {
-          Ranges.within("partitions", partitions, 1, MAX_PARTITIONS);
-          return change((tasks, done) -> tasks.create(name, partitions, done));
-        });
+    return calls.validating(() -> {
+      Ranges.within("partitions", partitions, 1, MAX_PARTITIONS);
+      return change((tasks, done) -> tasks.create(name, partitions, done));
+    });
   }
 
   @Override
   public KringleFuture<EnqueuedTask> enqueue(T task, TaskOptions options) {
-    return calls.validating(
-        () -> {
-          Bytes body = Bytes.of(types.write(Objects.requireNonNull(task, "the task is null")));
-          Objects.requireNonNull(options, "the options are null");
-          return send(
-              options.headers(),
-              headers -> {
-                Bytes stored = Envelope.seal(headers, body);
-                return (tasks, done) -> tasks.enqueue(name, stored, options, done);
-              });
-        });
+    return calls.validating(() -> {
+      Bytes body = Bytes.of(types.write(Objects.requireNonNull(task, "the task is null")));
+      Objects.requireNonNull(options, "the options are null");
+      return send(
+          options.headers(),
+          headers -> {
+            Bytes stored = Envelope.seal(headers, body);
+            return (tasks, done) -> tasks.enqueue(name, stored, options, done);
+          });
+    });
   }
 
   KringleFuture<EnqueuedTask> enqueue(OutboxPosition position, Bytes body, Headers given) {
@@ -132,12 +130,11 @@ record LiveQueue<T>(
           Map<String, String> context = traced.equals(relayed) ? Map.of() : traced.asMap();
           List<TaskRequest<Bytes>> stored =
               encoded.stream()
-                  .map(
-                      each ->
-                          new TaskRequest<>(
-                              Envelope.seal(
-                                  each.options().headers().withTraceContext(context), each.task()),
-                              each.options()))
+                  .map(each ->
+                      new TaskRequest<>(
+                          Envelope.seal(
+                              each.options().headers().withTraceContext(context), each.task()),
+                          each.options()))
                   .toList();
           return (tasks, done) -> tasks.enqueueAll(name, stored, key, done);
         });
@@ -189,13 +186,12 @@ record LiveQueue<T>(
 
   @Override
   public KringleFuture<List<TaskStatus>> list(TaskFilter kind, String after, int max) {
-    return calls.validating(
-        () -> {
-          Objects.requireNonNull(kind, "the filter is null");
-          Objects.requireNonNull(after, "the id is null");
-          Ranges.within("the page size", max, 1, MAX_PAGE_SIZE);
-          return ask((tasks, done) -> tasks.list(name, kind, after, max, done));
-        });
+    return calls.validating(() -> {
+      Objects.requireNonNull(kind, "the filter is null");
+      Objects.requireNonNull(after, "the id is null");
+      Ranges.within("the page size", max, 1, MAX_PAGE_SIZE);
+      return ask((tasks, done) -> tasks.list(name, kind, after, max, done));
+    });
   }
 
   @Override

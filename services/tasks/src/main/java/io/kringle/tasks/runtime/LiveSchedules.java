@@ -27,13 +27,12 @@ record LiveSchedules<T>(LiveQueue<T> queue) implements KringleSchedules<T> {
     Objects.requireNonNull(task, "the task is null");
     return queue
         .calls()
-        .validating(
-            () -> {
-              Bytes payload = Bytes.of(queue.types().write(task));
-              Headers headers = queue.calls().tracing().create(queue.name(), options.headers());
-              Bytes body = Envelope.seal(headers.inNewTrace(), payload);
-              return ask(name, (all, done) -> all.put(name, schedule, body, options, done));
-            });
+        .validating(() -> {
+          Bytes payload = Bytes.of(queue.types().write(task));
+          Headers headers = queue.calls().tracing().create(queue.name(), options.headers());
+          Bytes body = Envelope.seal(headers.inNewTrace(), payload);
+          return ask(name, (all, done) -> all.put(name, schedule, body, options, done));
+        });
   }
 
   @Override
@@ -65,11 +64,9 @@ record LiveSchedules<T>(LiveQueue<T> queue) implements KringleSchedules<T> {
       String name, BiConsumer<RingSchedules, Consumer<Result<R>>> operation) {
     return queue
         .calls()
-        .validating(
-            () -> {
-              LiveQueue.checkName("schedule", Objects.requireNonNull(name, "the name is null"));
-              return queue.ask(
-                  (tasks, done) -> operation.accept(tasks.schedules(queue.name()), done));
-            });
+        .validating(() -> {
+          LiveQueue.checkName("schedule", Objects.requireNonNull(name, "the name is null"));
+          return queue.ask((tasks, done) -> operation.accept(tasks.schedules(queue.name()), done));
+        });
   }
 }

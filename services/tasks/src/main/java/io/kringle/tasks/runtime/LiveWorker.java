@@ -116,14 +116,13 @@ final class LiveWorker implements Registration {
   public void close() {
     isClosed = true;
     var unused =
-        calls.read(
-            stack -> {
-              Registration work = current;
-              if (work != null) {
-                work.close();
-              }
-              return true;
-            });
+        calls.read(stack -> {
+          Registration work = current;
+          if (work != null) {
+            work.close();
+          }
+          return true;
+        });
     endIfIdle();
   }
 
@@ -173,21 +172,19 @@ final class LiveWorker implements Registration {
       running.put(run.token(), attempt);
       busy.incrementAndGet();
       long begun = calls.nanos();
-      threads.execute(
-          () ->
-              attempt
-                  .make()
-                  .thenAccept(
-                      outcome -> {
-                        record(outcome, calls.nanos() - begun);
-                        attempt.context.end();
-                        giveBack.run();
-                        busy.decrementAndGet();
-                        calls.enter(stack, () -> done.accept(outcome));
-                        running.remove(run.token(), attempt);
-                        slotFreed.complete(null);
-                        endIfIdle();
-                      }));
+      threads.execute(() ->
+          attempt
+              .make()
+              .thenAccept(outcome -> {
+                record(outcome, calls.nanos() - begun);
+                attempt.context.end();
+                giveBack.run();
+                busy.decrementAndGet();
+                calls.enter(stack, () -> done.accept(outcome));
+                running.remove(run.token(), attempt);
+                slotFreed.complete(null);
+                endIfIdle();
+              }));
     }
 
     private void record(TaskPerformer.Outcome outcome, long nanos) {

@@ -230,12 +230,10 @@ class BulkActionsTest {
     create(before);
     makeDead(3, i -> ONCE);
     List<EnqueuedTask> old = add(2_500, BulkActionsTest::mixed);
-    this.<ScheduleStatus>call(
-        done ->
-            tasks()
-                .schedules(QUEUE)
-                .put(
-                    "s", Schedule.every("1s"), Bytes.utf8("scheduled"), TaskOptions.DEFAULT, done));
+    this.<ScheduleStatus>call(done ->
+        tasks()
+            .schedules(QUEUE)
+            .put("s", Schedule.every("1s"), Bytes.utf8("scheduled"), TaskOptions.DEFAULT, done));
     ManualWorker worker = new ManualWorker();
     fixture.node(1).work(2, worker);
     fixture.awaitRuns(2);

@@ -32,12 +32,11 @@ class EnqueueAllTest {
           fixture.cluster.await(
               fixture
                   .node(0)
-                  .call(
-                      done ->
-                          fixture
-                              .node(0)
-                              .tasks
-                              .enqueueAll(Cluster.QUEUE, sent, Optional.empty(), done)));
+                  .call(done ->
+                      fixture
+                          .node(0)
+                          .tasks
+                          .enqueueAll(Cluster.QUEUE, sent, Optional.empty(), done)));
       left =
           IntStream.range(0, sent.size())
               .filter(i -> !results.get(i).isOk())

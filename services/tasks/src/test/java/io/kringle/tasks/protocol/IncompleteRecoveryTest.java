@@ -109,9 +109,8 @@ final class IncompleteRecoveryTest {
 
     assertThat(recovered.cluster.run(this::isDrained, QueueFixture.LONG)).as("%s", left).isTrue();
     assertThat(added)
-        .allSatisfy(
-            task ->
-                assertThat(recovered.find(task.id()).state()).isIn(TaskState.DONE, TaskState.DEAD));
+        .allSatisfy(task ->
+            assertThat(recovered.find(task.id()).state()).isIn(TaskState.DONE, TaskState.DEAD));
     assertThat(left.entrySet().stream().filter(item -> isOpenTask(item.getKey())))
         .map(item -> (TaskItem.OpenTask) recovered.cluster.codec.decode(item.getValue().array()))
         .allMatch(task -> recovered.lookUp(Partitions.externalId(0, task.id())).isPresent());

@@ -70,13 +70,12 @@ class InvalidRequestsTest {
 
   private void assertRejected(Message request) {
     Cluster.Answer<Message> answer =
-        node.call(
-            done ->
-                node.mine.request(
-                    Partitions.collection(Cluster.QUEUE, 0),
-                    request,
-                    RequestOptions.within(QueueFixture.LONG),
-                    done));
+        node.call(done ->
+            node.mine.request(
+                Partitions.collection(Cluster.QUEUE, 0),
+                request,
+                RequestOptions.within(QueueFixture.LONG),
+                done));
     cluster.run(answer::isThere, QueueFixture.LONG);
     assertThat(answer.result())
         .isInstanceOfSatisfying(

@@ -33,9 +33,8 @@ final class LanesTest {
         .await(
             fixture
                 .node(2)
-                .<List<TaskStatus>>call(
-                    done ->
-                        fixture.node(2).tasks.list(Cluster.QUEUE, TaskFilter.OPEN, after, 5, done)))
+                .<List<TaskStatus>>call(done ->
+                    fixture.node(2).tasks.list(Cluster.QUEUE, TaskFilter.OPEN, after, 5, done)))
         .stream()
         .map(TaskStatus::id)
         .toList();
@@ -118,12 +117,11 @@ final class LanesTest {
       fixture.cluster.collections.moveSome();
     }
     fixture.awaitRuns(80);
-    added.forEach(
-        (lane, ids) ->
-            assertThat(fixture.runs)
-                .extracting(Run::id)
-                .filteredOn(ids::contains)
-                .as(lane)
-                .isEqualTo(ids));
+    added.forEach((lane, ids) ->
+        assertThat(fixture.runs)
+            .extracting(Run::id)
+            .filteredOn(ids::contains)
+            .as(lane)
+            .isEqualTo(ids));
   }
 }

@@ -66,9 +66,8 @@ final class LeaderMemoryTest {
   }
 
   private Result<ScheduleStatus> schedule(String into, String name, Schedule times, String body) {
-    return attempt(
-        done ->
-            tasks().schedules(into).put(name, times, Bytes.utf8(body), TaskOptions.DEFAULT, done));
+    return attempt(done ->
+        tasks().schedules(into).put(name, times, Bytes.utf8(body), TaskOptions.DEFAULT, done));
   }
 
   private void restart(long limit) {

@@ -68,9 +68,8 @@ final class PartitionsTest {
         fixture.cluster.await(
             fixture
                 .node(1)
-                .call(
-                    done ->
-                        fixture.node(1).tasks.list(Cluster.QUEUE, TaskFilter.OPEN, "", 100, done)));
+                .call(done ->
+                    fixture.node(1).tasks.list(Cluster.QUEUE, TaskFilter.OPEN, "", 100, done)));
     assertThat(listed)
         .hasSize(2 * PARTITIONS)
         .allMatch(task -> fixture.lookUp(task.id()).isPresent());

@@ -70,12 +70,11 @@ final class SchedulesTest {
   private Result<ScheduleStatus> tryPut(Schedule schedule) {
     Cluster.Answer<ScheduleStatus> answer =
         node()
-            .call(
-                done ->
-                    node()
-                        .tasks
-                        .schedules(Cluster.QUEUE)
-                        .put("report", schedule, Bytes.utf8(body), options, done));
+            .call(done ->
+                node()
+                    .tasks
+                    .schedules(Cluster.QUEUE)
+                    .put("report", schedule, Bytes.utf8(body), options, done));
     cluster.run(answer::isThere, MINUTE);
     return answer.result();
   }

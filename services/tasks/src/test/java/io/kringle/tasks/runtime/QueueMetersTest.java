@@ -20,20 +20,19 @@ final class QueueMetersTest {
   private String scrape(int queues, long waiting) {
     meters.update(
         IntStream.range(0, queues)
-            .mapToObj(
-                i ->
-                    new QueueStatus(
-                        "q" + i,
-                        1,
-                        waiting,
-                        0,
-                        0,
-                        0,
-                        Duration.ofSeconds(3),
-                        false,
-                        QueueLimits.NONE,
-                        Optional.empty(),
-                        ""))
+            .mapToObj(i ->
+                new QueueStatus(
+                    "q" + i,
+                    1,
+                    waiting,
+                    0,
+                    0,
+                    0,
+                    Duration.ofSeconds(3),
+                    false,
+                    QueueLimits.NONE,
+                    Optional.empty(),
+                    ""))
             .toList());
     return registry.scrape();
   }

@@ -108,10 +108,9 @@ final class TaskRetriesTest {
   }
 
   private void failWith(RuntimeException thrown) {
-    work(
-        context -> {
-          throw thrown;
-        });
+    work(context -> {
+      throw thrown;
+    });
   }
 
   private String enqueue(TaskOptions options) {
@@ -213,10 +212,9 @@ final class TaskRetriesTest {
 
   @Test
   void retryAfterReplacesThePolicyAndUsesUpAttempts() {
-    work(
-        context ->
-            CompletableFuture.failedFuture(
-                new CompletionException(new RetryAfterException("busy", Duration.ofSeconds(9)))));
+    work(context ->
+        CompletableFuture.failedFuture(
+            new CompletionException(new RetryAfterException("busy", Duration.ofSeconds(9)))));
     assertThat(delays(TaskOptions.DEFAULT.maxAttempts(3).retryPolicy(fixed(1))))
         .containsExactly(9L, 9L);
   }
@@ -298,17 +296,15 @@ final class TaskRetriesTest {
   @Test
   void callbackOfACancelledStageMayBlockAndKeepsTheSlot() {
     List<Long> cleanedUp = new ArrayList<>();
-    work(
-        context -> {
-          CompletableFuture<Optional<?>> stage = new CompletableFuture<>();
-          var unused =
-              stage.whenComplete(
-                  (result, failure) -> {
-                    ring.node(worker).clock().sleep(Duration.ofSeconds(20));
-                    cleanedUp.add(ring.now().toNanos());
-                  });
-          return stage;
-        });
+    work(context -> {
+      CompletableFuture<Optional<?>> stage = new CompletableFuture<>();
+      var unused =
+          stage.whenComplete((result, failure) -> {
+            ring.node(worker).clock().sleep(Duration.ofSeconds(20));
+            cleanedUp.add(ring.now().toNanos());
+          });
+      return stage;
+    });
 
     awaitDeath(enqueue(TaskOptions.DEFAULT.timeout("1s").maxAttempts(2).retryPolicy(fixed(1))));
 

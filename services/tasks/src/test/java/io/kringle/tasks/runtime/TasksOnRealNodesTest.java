@@ -129,14 +129,13 @@ final class TasksOnRealNodesTest {
     KringleQueue<Mail> queue = mails(other, "slow");
     CountDownLatch never = new CountDownLatch(1);
     work.add(
-        queue.work(
-            mail -> {
-              try {
-                never.await();
-              } catch (InterruptedException expected) {
-                interrupted.add(mail.to());
-              }
-            }));
+        queue.work(mail -> {
+          try {
+            never.await();
+          } catch (InterruptedException expected) {
+            interrupted.add(mail.to());
+          }
+        }));
     EnqueuedTask late =
         join(
             queue.enqueue(

@@ -98,13 +98,12 @@ record DiskFaults(RingContext context, Fleet ring) {
         victim
             .disk()
             .rot(new SplittableRandom(context.faultRandom().word()))
-            .ifPresent(
-                place ->
-                    context.log(
-                        victim
-                            + " has a bit flipped on its disk, in the record '"
-                            + place.key()
-                            + "'"));
+            .ifPresent(place ->
+                context.log(
+                    victim
+                        + " has a bit flipped on its disk, in the record '"
+                        + place.key()
+                        + "'"));
       }
     }
   }

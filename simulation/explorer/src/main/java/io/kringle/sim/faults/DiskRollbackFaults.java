@@ -79,11 +79,10 @@ record DiskRollbackFaults(RingContext context, Fleet ring) {
     return victim.arcs().stream()
         .filter(arc -> arc.records() > 0)
         .findFirst()
-        .map(
-            arc ->
-                context.faultRandom().some(ring.up(), Integer.MAX_VALUE).stream()
-                    .filter(up -> !up.equals(victim) && arc.members().contains(up.self()))
-                    .toList())
+        .map(arc ->
+            context.faultRandom().some(ring.up(), Integer.MAX_VALUE).stream()
+                .filter(up -> !up.equals(victim) && arc.members().contains(up.self()))
+                .toList())
         .orElse(List.of());
   }
 

@@ -64,9 +64,8 @@ public final class Acknowledged {
     List<String> open = unconfirmed();
     return open.stream()
         .findFirst()
-        .map(
-            first ->
-                "%d of %d acknowledged %s, such as '%s'"
-                    .formatted(open.size(), sinceNanos.size(), what, first));
+        .map(first ->
+            "%d of %d acknowledged %s, such as '%s'"
+                .formatted(open.size(), sinceNanos.size(), what, first));
   }
 }

@@ -131,11 +131,10 @@ public final class DiskLimits {
   private void outlive(Peer self) {
     Optional.ofNullable(latest.get(self.endpoint()))
         .filter(last -> !last.ring().self().equals(self))
-        .ifPresent(
-            last -> {
-              latest.remove(self.endpoint());
-              outlived.addAll(last.records().arcs());
-            });
+        .ifPresent(last -> {
+          latest.remove(self.endpoint());
+          outlived.addAll(last.records().arcs());
+        });
   }
 
   static boolean isMajority(long members, ArcStatus of) {

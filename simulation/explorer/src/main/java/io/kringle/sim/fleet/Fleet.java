@@ -105,11 +105,10 @@ public final class Fleet implements Cluster<SimulatedMachine>, SimulatedMachine.
     var unused =
         ring()
             .joined(machine.number())
-            .thenRun(
-                () ->
-                    context.after(
-                        Duration.ZERO,
-                        () -> process.filter(Application::isRunning).ifPresent(listener::joined)));
+            .thenRun(() ->
+                context.after(
+                    Duration.ZERO,
+                    () -> process.filter(Application::isRunning).ifPresent(listener::joined)));
   }
 
   @Override
@@ -237,11 +236,10 @@ public final class Fleet implements Cluster<SimulatedMachine>, SimulatedMachine.
     boolean isRemembered =
         !isFounder(member)
             || machines.stream()
-                .anyMatch(
-                    other ->
-                        isFounder(other)
-                            && other != member
-                            && RingInspector.remembersRing(ring(), other.number()));
+                .anyMatch(other ->
+                    isFounder(other)
+                        && other != member
+                        && RingInspector.remembersRing(ring(), other.number()));
     return isRemembered && limits.mayLoseDisk(member, members()) && listener.mayLose(member.volume);
   }
 

@@ -141,12 +141,11 @@ public record ReplicaChecker(Fleet ring, SimulatedNetwork network) {
   private static Optional<String> wrongIndex(List<Replica> all) {
     Codec codec = new KryoCodec(Schemas.all());
     return all.stream()
-        .flatMap(
-            one ->
-                one
-                    .misindexed(codec)
-                    .map(key -> "the key index of %s is wrong about '%s'".formatted(one.at(), key))
-                    .stream())
+        .flatMap(one ->
+            one
+                .misindexed(codec)
+                .map(key -> "the key index of %s is wrong about '%s'".formatted(one.at(), key))
+                .stream())
         .findFirst();
   }
 
@@ -197,10 +196,9 @@ public record ReplicaChecker(Fleet ring, SimulatedNetwork network) {
       }
       Optional<String> different = difference(leader.records(), replica.get().records());
       if (different.isPresent()) {
-        return different.map(
-            key ->
-                "the replicas on %s and %s disagree about the contents of %s, for example about the key '%s'"
-                    .formatted(leader.at(), member, status.arc(), key));
+        return different.map(key ->
+            "the replicas on %s and %s disagree about the contents of %s, for example about the key '%s'"
+                .formatted(leader.at(), member, status.arc(), key));
       }
     }
     return status.learners().isEmpty()
@@ -227,19 +225,16 @@ public record ReplicaChecker(Fleet ring, SimulatedNetwork network) {
 
   private static Optional<String> stray(List<Replica> all, List<Replica> leading) {
     return all.stream()
-        .filter(
-            replica ->
-                leading.stream()
-                    .noneMatch(
-                        leader ->
-                            leader.status().arc().equals(replica.status().arc())
-                                && leader.status().members().contains(replica.at())))
+        .filter(replica ->
+            leading.stream()
+                .noneMatch(leader ->
+                    leader.status().arc().equals(replica.status().arc())
+                        && leader.status().members().contains(replica.at())))
         .findFirst()
-        .map(
-            stray ->
-                stray.at()
-                    + " still keeps a replica of a key range, although it is not a member of that"
-                    + " range's Raft group: "
-                    + stray.status());
+        .map(stray ->
+            stray.at()
+                + " still keeps a replica of a key range, although it is not a member of that"
+                + " range's Raft group: "
+                + stray.status());
   }
 }

@@ -243,22 +243,20 @@ public final class RingContext extends RunContext {
   private <T> CompletableFuture<?> handle(
       CompletionStage<T> operation, Consumer<T> next, Consumer<KringleException> failed) {
     return operation
-        .handle(
-            (value, thrown) -> {
-              if (thrown == null) {
-                next.accept(value);
-              } else if (ApiFailures.cause(thrown) instanceof KringleException known) {
-                failed.accept(known);
-              } else {
-                fail("an operation failed with " + ApiFailures.cause(thrown));
-              }
-              return true;
-            })
-        .exceptionally(
-            thrown -> {
-              fail("a callback threw " + ApiFailures.cause(thrown));
-              return false;
-            })
+        .handle((value, thrown) -> {
+          if (thrown == null) {
+            next.accept(value);
+          } else if (ApiFailures.cause(thrown) instanceof KringleException known) {
+            failed.accept(known);
+          } else {
+            fail("an operation failed with " + ApiFailures.cause(thrown));
+          }
+          return true;
+        })
+        .exceptionally(thrown -> {
+          fail("a callback threw " + ApiFailures.cause(thrown));
+          return false;
+        })
         .toCompletableFuture();
   }
 
@@ -345,11 +343,10 @@ public final class RingContext extends RunContext {
 
   /** Blocks until a call, which is repeated on random nodes, has succeeded. */
   public void insist(String what, Function<Application, CompletionStage<?>> call) {
-    complete(
-        node ->
-            ask(node, call.apply(node).thenApply(any -> true)).isPresent()
-                ? Optional.empty()
-                : Optional.of(what + " fails"));
+    complete(node ->
+        ask(node, call.apply(node).thenApply(any -> true)).isPresent()
+            ? Optional.empty()
+            : Optional.of(what + " fails"));
   }
 
   /**
@@ -358,13 +355,12 @@ public final class RingContext extends RunContext {
    */
   public void awaitStableRing() {
     long[] since = {now()};
-    await(
-        () -> {
-          Optional<String> torn = fleet.disagreement();
-          since[0] = torn.isPresent() ? now() : since[0];
-          return now() - since[0] < STABLE_PERIOD.toNanos()
-              ? torn.or(() -> Optional.of("the ring is not stable"))
-              : Optional.empty();
-        });
+    await(() -> {
+      Optional<String> torn = fleet.disagreement();
+      since[0] = torn.isPresent() ? now() : since[0];
+      return now() - since[0] < STABLE_PERIOD.toNanos()
+          ? torn.or(() -> Optional.of("the ring is not stable"))
+          : Optional.empty();
+    });
   }
 }

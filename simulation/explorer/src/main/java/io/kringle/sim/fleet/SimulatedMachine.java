@@ -208,10 +208,9 @@ public final class SimulatedMachine implements Machine {
     isLeaving = true;
     isStopping = true;
     running()
-        .ifPresent(
-            node -> {
-              var unused = node.kringle().stop();
-            });
+        .ifPresent(node -> {
+          var unused = node.kringle().stop();
+        });
   }
 
   /** Notes that an operator has asked the running node to leave. */
@@ -237,38 +236,35 @@ public final class SimulatedMachine implements Machine {
       var unused =
           node.kringle()
               .leave(false, DRAIN_TIMEOUT)
-              .whenComplete(
-                  (left, failure) -> {
-                    context.log(
-                        this + (failure == null ? " has left" : " stays: " + failure.getMessage()));
-                    isLeaving = isStopping || !isEnabled;
-                    if (failure == null) {
-                      eraseFiles();
-                    }
-                  });
+              .whenComplete((left, failure) -> {
+                context.log(
+                    this + (failure == null ? " has left" : " stays: " + failure.getMessage()));
+                isLeaving = isStopping || !isEnabled;
+                if (failure == null) {
+                  eraseFiles();
+                }
+              });
     }
   }
 
   private void followMove(Application node, CompletionStage<MoveService.Status> request) {
     var unused =
-        request.whenComplete(
-            (status, failure) -> {
-              if (failure == null
-                  && (status.state() == MoveService.State.IDLE
-                      || status.state() == MoveService.State.FAILED)) {
-                context.log(
-                    "the move of %s has ended: %s %s"
-                        .formatted(this, status.state(), status.detail()));
-                isLeaving = isStopping || !isEnabled;
-              } else if (node.isRunning()) {
-                node.after(
-                    MOVE_POLL_INTERVAL,
-                    () ->
-                        followMove(
-                            node,
-                            node.kringle().feature(MoveService.class).status(node.kringle().id())));
-              }
-            });
+        request.whenComplete((status, failure) -> {
+          if (failure == null
+              && (status.state() == MoveService.State.IDLE
+                  || status.state() == MoveService.State.FAILED)) {
+            context.log(
+                "the move of %s has ended: %s %s".formatted(this, status.state(), status.detail()));
+            isLeaving = isStopping || !isEnabled;
+          } else if (node.isRunning()) {
+            node.after(
+                MOVE_POLL_INTERVAL,
+                () ->
+                    followMove(
+                        node,
+                        node.kringle().feature(MoveService.class).status(node.kringle().id())));
+          }
+        });
   }
 
   @Override

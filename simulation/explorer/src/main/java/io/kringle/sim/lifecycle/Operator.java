@@ -99,11 +99,10 @@ final class Operator {
         () ->
             terminal
                 .ask(machine, Kringle::health)
-                .flatMap(
-                    health ->
-                        health.isReady() && machine.hasJoined()
-                            ? Optional.of(health)
-                            : terminal.failed(health.problems().toString())));
+                .flatMap(health ->
+                    health.isReady() && machine.hasJoined()
+                        ? Optional.of(health)
+                        : terminal.failed(health.problems().toString())));
     terminal.note(machine + " is ready");
     fleet.count(machine, true);
   }

@@ -118,11 +118,10 @@ final class OperatorTerminal {
     CompletableFuture<T> result = command.apply(process.get().kringle()).toCompletableFuture();
     await("a response of " + machine, () -> result.isDone() || !process.get().isRunning());
     return result
-        .handle(
-            (value, thrown) ->
-                thrown == null
-                    ? Optional.of(value)
-                    : this.<T>failed(String.valueOf(ApiFailures.cause(thrown).getMessage())))
+        .handle((value, thrown) ->
+            thrown == null
+                ? Optional.of(value)
+                : this.<T>failed(String.valueOf(ApiFailures.cause(thrown).getMessage())))
         .getNow(Optional.empty());
   }
 

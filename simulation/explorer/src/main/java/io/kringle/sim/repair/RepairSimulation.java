@@ -163,11 +163,10 @@ public final class RepairSimulation {
     return whole
         .agreedAfter()
         .filter(after -> after.compareTo(TARGET) > 0)
-        .map(
-            after ->
-                "the nodes took longer than allowed to agree on the ring's members; their last"
-                    + " disagreement was: "
-                    + whole.lastDisagreement());
+        .map(after ->
+            "the nodes took longer than allowed to agree on the ring's members; their last"
+                + " disagreement was: "
+                + whole.lastDisagreement());
   }
 
   private Optional<String> crowd(AgreementMonitor whole, Report report) {

@@ -76,10 +76,9 @@ final class ArcRecoveries {
         ring ->
             ring.gaps().stream()
                 .findFirst()
-                .ifPresent(
-                    gap ->
-                        context.onSuccess(
-                            node.recoverGap(gap, RecoveryConsent.LOSE_RECORDS), this::log)));
+                .ifPresent(gap ->
+                    context.onSuccess(
+                        node.recoverGap(gap, RecoveryConsent.LOSE_RECORDS), this::log)));
   }
 
   private void log(GapRecovery result) {

@@ -58,22 +58,19 @@ public record Run(List<Driver.Provider> drivers, boolean isLight, boolean hasPro
         new Traffic(context, drivers.stream().map(each -> each.factory().apply(context)).toList());
     Optional<Procedures> procedures =
         hasProcedures ? Optional.of(new Procedures(context, traffic)) : Optional.empty();
-    context.check(
-        () -> {
-          Optional<String> abort =
-              context.attempt(
-                  () -> {
-                    procedures.ifPresentOrElse(
-                        Procedures::run, () -> serveUnderFaults(context, traffic));
-                    traffic.audit();
-                  });
-          if (context.violation().isEmpty()) {
-            // The history of an aborted run is incomplete, so its violation may be only an effect.
-            abort.ifPresent(reason -> context.log("the run is aborted: " + reason));
-            traffic.drivers().forEach(Driver::checkHistory);
-          }
-          return abort.or(context.repairs()::violation);
-        });
+    context.check(() -> {
+      Optional<String> abort =
+          context.attempt(() -> {
+            procedures.ifPresentOrElse(Procedures::run, () -> serveUnderFaults(context, traffic));
+            traffic.audit();
+          });
+      if (context.violation().isEmpty()) {
+        // The history of an aborted run is incomplete, so its violation may be only an effect.
+        abort.ifPresent(reason -> context.log("the run is aborted: " + reason));
+        traffic.drivers().forEach(Driver::checkHistory);
+      }
+      return abort.or(context.repairs()::violation);
+    });
     close(context);
     RunResult result = RunResult.of(context).withHistory(traffic.drivers().get(0).history());
     return procedures.map(done -> result.withDetails(done.summary())).orElse(result);

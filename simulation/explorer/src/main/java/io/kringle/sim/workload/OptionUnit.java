@@ -42,10 +42,9 @@ public enum OptionUnit {
   /** Returns the shortest command-line form of a value. */
   public String format(int value) {
     return suffixes.stream()
-        .map(
-            suffix ->
-                BigDecimal.valueOf(value, exponent(suffix)).stripTrailingZeros().toPlainString()
-                    + suffix)
+        .map(suffix ->
+            BigDecimal.valueOf(value, exponent(suffix)).stripTrailingZeros().toPlainString()
+                + suffix)
         .min(Comparator.comparingInt(String::length))
         .orElseThrow();
   }

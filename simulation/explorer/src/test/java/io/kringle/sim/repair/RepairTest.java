@@ -122,11 +122,10 @@ class RepairTest {
   void reportsViolationWhenJoinerGetsNoAnswer() throws IOException {
     AtomicInteger unanswered = new AtomicInteger();
     UnaryOperator<World> unfriendly =
-        unsent(
-            (to, message) ->
-                message instanceof RingMessage.JoinReply
-                    && to.endpoint().host().equals("node-" + NODES)
-                    && unanswered.incrementAndGet() <= 60);
+        unsent((to, message) ->
+            message instanceof RingMessage.JoinReply
+                && to.endpoint().host().equals("node-" + NODES)
+                && unanswered.incrementAndGet() <= 60);
     Report report = repair(RepairFault.CROWD, unfriendly);
     assertThat(report.number("refused")).isPositive();
     assertThat(report.number("agreed_after_s")).isPositive();

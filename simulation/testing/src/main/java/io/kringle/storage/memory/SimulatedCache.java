@@ -40,10 +40,9 @@ final class SimulatedCache {
   private final long lifetimeNanos;
   private final Map<Position, Long> usedAt = new HashMap<>();
   private final TableReader cached =
-      new Reader(
-          () -> {
-            throw new CacheMiss();
-          });
+      new Reader(() -> {
+        throw new CacheMiss();
+      });
   private final TableReader loading = new Reader(() -> {});
 
   private record Position(Table table, Bytes key) {}

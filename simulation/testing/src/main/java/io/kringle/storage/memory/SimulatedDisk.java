@@ -191,17 +191,16 @@ public final class SimulatedDisk {
     Tables latest = durable.latest();
     Tables seen = opened.orElse(latest);
     Optional<Bytes> place = seen.anyRecord(random);
-    place.ifPresent(
-        key -> {
-          Bytes before = seen.get(Table.RECORDS, key).orElseThrow();
-          Bytes after = withABitFlipped(before, random.nextInt(before.size() * Byte.SIZE));
-          Change change = new Change.Put(Table.RECORDS, key, after);
-          rotten.put(key, after);
-          seen.apply(List.of(change));
-          if (latest.get(Table.RECORDS, key).filter(before::equals).isPresent()) {
-            latest.apply(List.of(change));
-          }
-        });
+    place.ifPresent(key -> {
+      Bytes before = seen.get(Table.RECORDS, key).orElseThrow();
+      Bytes after = withABitFlipped(before, random.nextInt(before.size() * Byte.SIZE));
+      Change change = new Change.Put(Table.RECORDS, key, after);
+      rotten.put(key, after);
+      seen.apply(List.of(change));
+      if (latest.get(Table.RECORDS, key).filter(before::equals).isPresent()) {
+        latest.apply(List.of(change));
+      }
+    });
     return place.map(Keys::recordKey);
   }
 
@@ -209,10 +208,8 @@ public final class SimulatedDisk {
   public boolean isRotten() {
     rotten
         .entrySet()
-        .removeIf(
-            each ->
-                !holds(durable.latest(), each)
-                    && opened.filter(seen -> holds(seen, each)).isEmpty());
+        .removeIf(each ->
+            !holds(durable.latest(), each) && opened.filter(seen -> holds(seen, each)).isEmpty());
     return !rotten.isEmpty();
   }
 

@@ -352,12 +352,11 @@ final class SimulatedDiskTest extends StorageContract {
     public Timer after(Duration delay, Runnable task) {
       delays.add(delay.toNanos());
       boolean[] isCancelled = {false};
-      steps.execute(
-          () -> {
-            if (!isCancelled[0]) {
-              task.run();
-            }
-          });
+      steps.execute(() -> {
+        if (!isCancelled[0]) {
+          task.run();
+        }
+      });
       return () -> isCancelled[0] = true;
     }
 

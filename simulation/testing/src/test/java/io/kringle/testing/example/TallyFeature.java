@@ -101,12 +101,8 @@ public final class TallyFeature implements Feature {
     CallQueue calls = context.calls();
     Tallies api =
         (name, request) ->
-            calls.ask(
-                (stack, done) ->
-                    stack
-                        .layer(TallyLayer.class)
-                        .client
-                        .call(KIND.collection(name), request, done));
+            calls.ask((stack, done) ->
+                stack.layer(TallyLayer.class).client.call(KIND.collection(name), request, done));
     return () -> Map.of(Tallies.class, api);
   }
 

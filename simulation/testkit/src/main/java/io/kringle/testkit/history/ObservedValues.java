@@ -83,19 +83,17 @@ public final class ObservedValues {
       }
     }
     return history.stream()
-        .filter(
-            operation ->
-                operation.call() instanceof GetStale && !counters.contains(operation.key()))
+        .filter(operation ->
+            operation.call() instanceof GetStale && !counters.contains(operation.key()))
         .filter(operation -> operation.outcome() instanceof Read)
         .filter(operation -> !isWanted(operation, (Read) operation.outcome(), wanted))
         .findFirst()
-        .map(
-            operation ->
-                "a stale read gives a value that was never written: "
-                    + operation
-                    + (isAmong(operation, refused)
-                        ? ", and the write of that value was rejected"
-                        : ""));
+        .map(operation ->
+            "a stale read gives a value that was never written: "
+                + operation
+                + (isAmong(operation, refused)
+                    ? ", and the write of that value was rejected"
+                    : ""));
   }
 
   private static boolean isRefused(Operation.Outcome outcome) {

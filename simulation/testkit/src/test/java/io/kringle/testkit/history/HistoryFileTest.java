@@ -111,14 +111,13 @@ class HistoryFileTest {
     assertThat(example().stream().map(HistoryLine::toJson)).containsExactlyElementsOf(documented());
     Map<Optional<Long>, List<Operation>> read = read(String.join("\n", documented()));
     assertThat(read.keySet()).containsExactly(Optional.empty(), Optional.of(17L));
-    read.forEach(
-        (seed, operations) ->
-            assertThat(operations)
-                .containsExactlyElementsOf(
-                    example().stream()
-                        .filter(line -> line.seed().equals(seed))
-                        .map(HistoryLine::operation)
-                        .toList()));
+    read.forEach((seed, operations) ->
+        assertThat(operations)
+            .containsExactlyElementsOf(
+                example().stream()
+                    .filter(line -> line.seed().equals(seed))
+                    .map(HistoryLine::operation)
+                    .toList()));
   }
 
   @Test
@@ -197,10 +196,8 @@ class HistoryFileTest {
             outcomes,
             Arbitraries.longs(),
             Arbitraries.longs())
-        .as(
-            (client, key, call, outcome, one, other) ->
-                new Operation(
-                    client, key, call, outcome, Math.min(one, other), Math.max(one, other)));
+        .as((client, key, call, outcome, one, other) ->
+            new Operation(client, key, call, outcome, Math.min(one, other), Math.max(one, other)));
   }
 
   // ---- files that are none

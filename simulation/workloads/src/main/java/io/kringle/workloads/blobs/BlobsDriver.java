@@ -101,11 +101,10 @@ public final class BlobsDriver implements Driver {
         TRANSFER_TIME,
         id ->
             nodes.stream()
-                .filter(
-                    other ->
-                        other.isRunning()
-                            && other.kringle().id().equals(id)
-                            && context.areConnected(node, other))
+                .filter(other ->
+                    other.isRunning()
+                        && other.kringle().id().equals(id)
+                        && context.areConnected(node, other))
                 .findFirst()
                 .map(this::disk));
   }

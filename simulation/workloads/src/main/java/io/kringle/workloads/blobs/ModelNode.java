@@ -85,13 +85,12 @@ final class ModelNode implements SwarmHost {
   }
 
   void start() {
-    copies.forEach(
-        (blob, copy) -> {
-          if (!copy.failed) {
-            swarms.open(blob, copy.pieces(), Manifest.pieceSizeFor(copy.length), copy.verified);
-            swarms.want(blob, 0, copy.pieces());
-          }
-        });
+    copies.forEach((blob, copy) -> {
+      if (!copy.failed) {
+        swarms.open(blob, copy.pieces(), Manifest.pieceSizeFor(copy.length), copy.verified);
+        swarms.want(blob, 0, copy.pieces());
+      }
+    });
   }
 
   /** Ends the process. Its peers see their connections break, unless it dies {@code silently}. */

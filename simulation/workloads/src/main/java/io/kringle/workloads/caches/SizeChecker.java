@@ -81,14 +81,13 @@ final class SizeChecker {
       }
       compare(member + " stores", bytes, "budget", budget, isStable);
     }
-    maxima.forEach(
-        (cache, max) -> {
-          long bytes =
-              atLeaders.values().stream()
-                  .mapToLong(caches -> caches.getOrDefault(cache, CacheItem.Usage.NONE).bytes())
-                  .sum();
-          compare("the cache '" + cache + "' has", bytes, "maximum", max, isStable);
-        });
+    maxima.forEach((cache, max) -> {
+      long bytes =
+          atLeaders.values().stream()
+              .mapToLong(caches -> caches.getOrDefault(cache, CacheItem.Usage.NONE).bytes())
+              .sum();
+      compare("the cache '" + cache + "' has", bytes, "maximum", max, isStable);
+    });
   }
 
   private void compare(String subject, long bytes, String kind, long limit, boolean isStable) {

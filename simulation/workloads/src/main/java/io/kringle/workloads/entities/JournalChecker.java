@@ -112,9 +112,8 @@ final class JournalChecker {
         .filter(command -> command.hasSequel)
         .filter(command -> positions.containsKey(command.id) != positions.containsKey(-command.id))
         .findFirst()
-        .map(
-            command ->
-                sequel(command, positions.containsKey(command.id) ? "nowhere" : "without it"));
+        .map(command ->
+            sequel(command, positions.containsKey(command.id) ? "nowhere" : "without it"));
   }
 
   /** Returns the first position of each entry in its journal. */

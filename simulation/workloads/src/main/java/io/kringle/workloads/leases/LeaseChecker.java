@@ -59,12 +59,11 @@ final class LeaseChecker {
   void acquire(LeaseRequest request, Consumer<Optional<Belief>> done) {
     Wait wait = new Wait(calls++, request.node(), request.name(), context.now());
     waits.add(wait);
-    request.send(
-        belief -> {
-          waits.remove(wait);
-          belief.ifPresent(holder -> granted(request, wait, holder));
-          done.accept(belief);
-        });
+    request.send(belief -> {
+      waits.remove(wait);
+      belief.ifPresent(holder -> granted(request, wait, holder));
+      done.accept(belief);
+    });
   }
 
   private void granted(LeaseRequest request, Wait wait, Belief belief) {
@@ -77,11 +76,10 @@ final class LeaseChecker {
     if (context.isUndisturbed()
         && !request.isPool()
         && waits.stream()
-            .anyMatch(
-                other ->
-                    other.name().equals(name)
-                        && other.node().isRunning()
-                        && wait.since() - other.since() > IN_LINE_NANOS)) {
+            .anyMatch(other ->
+                other.name().equals(name)
+                    && other.node().isRunning()
+                    && wait.since() - other.since() > IN_LINE_NANOS)) {
       context.fail("%s is granted to %s, ahead of an earlier waiter".formatted(what, belief));
     }
   }

@@ -172,15 +172,14 @@ public final class LeasesDriver implements Driver {
     }
     context.await(singletons::shortfall);
     Set<String> ungranted = new LinkedHashSet<>(LEASES);
-    context.complete(
-        node -> {
-          for (String stem : List.copyOf(ungranted)) {
-            checker.acquire(
-                new LeaseRequest(
-                    context, node, names.apply(stem), false, false, LONG_TTL, Duration.ZERO),
-                granted -> granted.ifPresent(any -> ungranted.remove(stem)));
-          }
-          return ungranted.stream().findFirst().map(name -> name + " cannot be acquired");
-        });
+    context.complete(node -> {
+      for (String stem : List.copyOf(ungranted)) {
+        checker.acquire(
+            new LeaseRequest(
+                context, node, names.apply(stem), false, false, LONG_TTL, Duration.ZERO),
+            granted -> granted.ifPresent(any -> ungranted.remove(stem)));
+      }
+      return ungranted.stream().findFirst().map(name -> name + " cannot be acquired");
+    });
   }
 }

@@ -73,16 +73,14 @@ final class ReclaimCheck {
 
   /** Ends the holders, and blocks until their leases have passed on. */
   void measure() {
-    context.await(
-        () ->
-            acquiring.stream()
-                .filter(Application::isRunning)
-                .findFirst()
-                .map(node -> "an attempt to acquire a lease has not completed on " + node));
+    context.await(() ->
+        acquiring.stream()
+            .filter(Application::isRunning)
+            .findFirst()
+            .map(node -> "an attempt to acquire a lease has not completed on " + node));
     killAttachedHolders();
-    names.forEach(
-        name ->
-            context.insist("the read of " + name, node -> node.kringle().leases().status(name)));
+    names.forEach(name ->
+        context.insist("the read of " + name, node -> node.kringle().leases().status(name)));
     long healed = context.now();
     context.log("the lease holders are dead; measuring how soon their leases are granted again");
     detached.forEach(Belief::end);

@@ -42,12 +42,11 @@ final class BroadcastChecker {
         node.kringle()
             .broadcasts()
             .onLoop()
-            .listen(
-                message -> {
-                  if (node.isRunning() && !hearers(message.text()).add(node.machine().stack())) {
-                    context.fail(node + " received the broadcast '" + message.text() + "' twice");
-                  }
-                });
+            .listen(message -> {
+              if (node.isRunning() && !hearers(message.text()).add(node.machine().stack())) {
+                context.fail(node + " received the broadcast '" + message.text() + "' twice");
+              }
+            });
   }
 
   private Set<NodeStack> hearers(String text) {
@@ -101,13 +100,12 @@ final class BroadcastChecker {
   }
 
   void check() {
-    reported.forEach(
-        (text, nodes) -> {
-          if (nodes > hearers(text).size()) {
-            context.fail(
-                "the broadcast '%s' reached only %d nodes, but its sender was told that it reached %d"
-                    .formatted(text, hearers(text).size(), nodes));
-          }
-        });
+    reported.forEach((text, nodes) -> {
+      if (nodes > hearers(text).size()) {
+        context.fail(
+            "the broadcast '%s' reached only %d nodes, but its sender was told that it reached %d"
+                .formatted(text, hearers(text).size(), nodes));
+      }
+    });
   }
 }

@@ -143,28 +143,22 @@ final class SubscriptionChecker implements TopicHandler {
 
   /** Unsubscribes. No message may arrive after the outcome, which a restart can make a failure. */
   void cancel() {
-    subscription.ifPresent(
-        begun ->
-            context.follow(
-                node,
-                "a cancellation",
-                begun.cancel(),
-                done -> over = true,
-                failure -> over = true));
+    subscription.ifPresent(begun ->
+        context.follow(
+            node, "a cancellation", begun.cancel(), done -> over = true, failure -> over = true));
   }
 
   @Override
   public CompletionStage<?> accept(TopicMessage message) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    whenConfirmed(
-        () -> {
-          received(message);
-          if (slow) {
-            node.after(context.random().between(MIN_WORK, MAX_WORK), () -> done.complete(true));
-          } else {
-            done.complete(true);
-          }
-        });
+    whenConfirmed(() -> {
+      received(message);
+      if (slow) {
+        node.after(context.random().between(MIN_WORK, MAX_WORK), () -> done.complete(true));
+      } else {
+        done.complete(true);
+      }
+    });
     return done;
   }
 
@@ -269,11 +263,10 @@ final class SubscriptionChecker implements TopicHandler {
     if (isAlive()) {
       checker.lost(last + 1 - next, this + ", by the end of the simulation");
     }
-    place.kept.ifPresent(
-        kept ->
-            checker.lost(
-                lastMissed - Math.max(0, last - kept),
-                this + ", although the topic still retains them"));
+    place.kept.ifPresent(kept ->
+        checker.lost(
+            lastMissed - Math.max(0, last - kept),
+            this + ", although the topic still retains them"));
   }
 
   @Override

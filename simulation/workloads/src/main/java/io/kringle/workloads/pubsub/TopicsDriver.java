@@ -221,11 +221,10 @@ public final class TopicsDriver implements Driver {
   @Override
   public void audit() {
     // One more message per topic lets the subscribers detect a final gap.
-    topics.forEach(
-        topic ->
-            context.insist(
-                "a publish on " + topic,
-                node -> publisher.publish(node, checker.publish(topic), true)));
+    topics.forEach(topic ->
+        context.insist(
+            "a publish on " + topic,
+            node -> publisher.publish(node, checker.publish(topic), true)));
     context.complete(this::behind);
     context.complete(this::stillHeld);
     int firstReader = subscribers.size();
@@ -260,13 +259,12 @@ public final class TopicsDriver implements Driver {
   private Optional<String> stillHeld(Application node) {
     return IntStream.range(0, topics.size())
         .filter(TopicsPublisher::isLimited)
-        .filter(
-            topic ->
-                context
-                    .ask(node, node.kringle().topics().describe(topics.get(topic)))
-                    .flatMap(status -> status)
-                    .filter(status -> status.firstSequence() >= firstKept(topic))
-                    .isEmpty())
+        .filter(topic ->
+            context
+                .ask(node, node.kringle().topics().describe(topics.get(topic)))
+                .flatMap(status -> status)
+                .filter(status -> status.firstSequence() >= firstKept(topic))
+                .isEmpty())
         .mapToObj(topic -> topics.get(topic) + " has not released its backlog")
         .findFirst();
   }

@@ -70,10 +70,9 @@ record TopicsPublisher(
     if (!context.haveFaultsEnded()) {
       context
           .anyCaller()
-          .ifPresent(
-              at -> {
-                var unused = publish(at, publication, true);
-              });
+          .ifPresent(at -> {
+            var unused = publish(at, publication, true);
+          });
     }
   }
 

@@ -99,13 +99,12 @@ final class SagaChecker {
   /** Expects only those of the sagas so far that are in a backup which began at this time. */
   void restoredFrom(long backupNanos, Stream<String> ids) {
     ids.map(this::of)
-        .forEach(
-            saga -> {
-              saga.isRestored = true;
-              saga.mustExist = saga.acknowledgedNanos < backupNanos;
-              saga.acknowledgedNanos = saga.mustExist ? saga.acknowledgedNanos : Long.MAX_VALUE;
-              saga.starts = 0;
-            });
+        .forEach(saga -> {
+          saga.isRestored = true;
+          saga.mustExist = saga.acknowledgedNanos < backupNanos;
+          saga.acknowledgedNanos = saga.mustExist ? saga.acknowledgedNanos : Long.MAX_VALUE;
+          saga.starts = 0;
+        });
   }
 
   void skipping(String id) {

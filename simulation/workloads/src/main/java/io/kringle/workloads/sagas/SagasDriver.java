@@ -216,9 +216,8 @@ public final class SagasDriver implements Driver {
         id -> context.onSuccess(saga(node).find(id), found -> checker.check(id, found, false)));
     return open.stream()
         .findFirst()
-        .map(
-            id ->
-                "%s sagas have no outcome, such as %s: %s"
-                    .formatted(open.size(), id, checker.progress(id)));
+        .map(id ->
+            "%s sagas have no outcome, such as %s: %s"
+                .formatted(open.size(), id, checker.progress(id)));
   }
 }

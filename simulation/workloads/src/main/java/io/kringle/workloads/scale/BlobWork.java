@@ -71,12 +71,11 @@ final class BlobWork extends Work {
                 .blobs()
                 .get(id.hex(), Path.of(id.hex()))
                 .thenApply(info -> true)
-                .exceptionallyCompose(
-                    thrown ->
-                        ApiFailures.cause(thrown) instanceof KringleException known
-                                && known.kind() == KringleException.Kind.NOT_FOUND
-                            ? CompletableFuture.completedFuture(false)
-                            : CompletableFuture.failedFuture(thrown)),
+                .exceptionallyCompose(thrown ->
+                    ApiFailures.cause(thrown) instanceof KringleException known
+                            && known.kind() == KringleException.Kind.NOT_FOUND
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(thrown)),
         isFound -> {
           if (!isFound) {
             outcomes.lost("blob", id.hex() + " is unknown");

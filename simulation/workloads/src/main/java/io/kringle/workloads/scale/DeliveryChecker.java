@@ -53,10 +53,9 @@ final class DeliveryChecker {
   }
 
   void check(Outcomes outcomes) {
-    pending.forEach(
-        (item, receivers) ->
-            receivers.stream()
-                .filter(node -> acknowledged.contains(item) && !node.hasDeparted())
-                .forEach(node -> outcomes.lost(what, item + " has not reached " + node)));
+    pending.forEach((item, receivers) ->
+        receivers.stream()
+            .filter(node -> acknowledged.contains(item) && !node.hasDeparted())
+            .forEach(node -> outcomes.lost(what, item + " has not reached " + node)));
   }
 }

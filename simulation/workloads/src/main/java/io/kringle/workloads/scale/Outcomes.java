@@ -83,11 +83,10 @@ final class Outcomes {
                   }
                   return true;
                 })
-            .exceptionally(
-                thrown -> {
-                  unexplained(operation.name() + ": callback", thrown.toString());
-                  return false;
-                });
+            .exceptionally(thrown -> {
+              unexplained(operation.name() + ": callback", thrown.toString());
+              return false;
+            });
   }
 
   /** Counts a failure of something that has needed its arcs since the given time. */
@@ -132,9 +131,8 @@ final class Outcomes {
   void close() {
     open.values().stream()
         .filter(operation -> !operation.node().hasDeparted())
-        .forEach(
-            operation ->
-                unexplained(operation.name() + ": no outcome", operation.node().toString()));
+        .forEach(operation ->
+            unexplained(operation.name() + ": no outcome", operation.node().toString()));
     open.clear();
   }
 

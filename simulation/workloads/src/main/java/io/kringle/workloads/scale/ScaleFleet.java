@@ -56,11 +56,8 @@ final class ScaleFleet {
             context.fleet().all().stream()
                 .filter(machine -> !isSettled(machine))
                 .findFirst()
-                .map(
-                    machine ->
-                        machine
-                            + " has not joined, or leads no healthy arc "
-                            + outcomes.examples()));
+                .map(machine ->
+                    machine + " has not joined, or leads no healthy arc " + outcomes.examples()));
   }
 
   private static boolean isSettled(SimulatedMachine machine) {

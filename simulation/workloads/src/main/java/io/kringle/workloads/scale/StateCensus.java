@@ -63,9 +63,8 @@ final class StateCensus {
   /** Counts the entries that are reachable from the roots of a node. */
   void count(Id node, List<Object> roots) {
     byField(roots)
-        .forEach(
-            (field, count) ->
-                entries.add(node, field, Math.max(0, count - initial.getOrDefault(field, 0L))));
+        .forEach((field, count) ->
+            entries.add(node, field, Math.max(0, count - initial.getOrDefault(field, 0L))));
   }
 
   private Map<String, Long> byField(List<Object> roots) {
@@ -85,11 +84,10 @@ final class StateCensus {
   /** Returns the number of the object's elements. */
   private long visit(Object object, String owner) {
     if (object instanceof Map<?, ?> map) {
-      map.forEach(
-          (key, value) -> {
-            reach(key, owner);
-            reach(value, owner);
-          });
+      map.forEach((key, value) -> {
+        reach(key, owner);
+        reach(value, owner);
+      });
       return map.size();
     } else if (object instanceof Collection<?> collection) {
       collection.forEach(element -> reach(element, owner));

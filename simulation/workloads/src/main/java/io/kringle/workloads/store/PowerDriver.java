@@ -122,12 +122,11 @@ public final class PowerDriver implements Driver {
 
   @Override
   public void audit() {
-    context.complete(
-        node -> {
-          List.copyOf(unaudited.keySet())
-              .forEach(key -> context.onSuccess(node.kringle().store().get(key), this::found));
-          return unaudited.keySet().stream().findFirst().map(key -> key + " cannot be read");
-        });
+    context.complete(node -> {
+      List.copyOf(unaudited.keySet())
+          .forEach(key -> context.onSuccess(node.kringle().store().get(key), this::found));
+      return unaudited.keySet().stream().findFirst().map(key -> key + " cannot be read");
+    });
     if (hasLost && !context.losses().isAnySilent()) {
       context.complete(this::unreported);
     }

@@ -64,9 +64,8 @@ final class SharedKeys {
   void prepare() {
     StoreCalls writer = new StoreCalls(clients.size(), history);
     fixed()
-        .forEach(
-            key ->
-                insist("the put of " + key, node -> writer.put(node, key, new Operation.Always())));
+        .forEach(key ->
+            insist("the put of " + key, node -> writer.put(node, key, new Operation.Always())));
   }
 
   void act(Application node) {
@@ -88,15 +87,13 @@ final class SharedKeys {
     }
     keys.forEach(this::checkFinalRead);
     // The counter's value does not show whether it is yet to expire, so each attempt reads it anew.
-    watcher.ifPresent(
-        all ->
-            context.complete(
-                node -> {
-                  read(keys.get(keys.size() - StoreScanner.FIXED.size() - 1));
-                  return keys.stream()
-                      .flatMap(key -> all.violationOf(key, lastRead(key)).stream())
-                      .findFirst();
-                }));
+    watcher.ifPresent(all ->
+        context.complete(node -> {
+          read(keys.get(keys.size() - StoreScanner.FIXED.size() - 1));
+          return keys.stream()
+              .flatMap(key -> all.violationOf(key, lastRead(key)).stream())
+              .findFirst();
+        }));
   }
 
   private void readAll() {
@@ -112,12 +109,11 @@ final class SharedKeys {
   }
 
   private void insist(String what, Function<Application, Request> call) {
-    context.complete(
-        node -> {
-          Request request = call.apply(node);
-          context.runUntil(() -> !request.isOpen(), RingContext.MAX_HEALING);
-          return request.hasSucceeded() ? Optional.empty() : Optional.of(what + " fails");
-        });
+    context.complete(node -> {
+      Request request = call.apply(node);
+      context.runUntil(() -> !request.isOpen(), RingContext.MAX_HEALING);
+      return request.hasSucceeded() ? Optional.empty() : Optional.of(what + " fails");
+    });
   }
 
   private void checkFinalRead(String key) {
@@ -139,9 +135,8 @@ final class SharedKeys {
   private Read lastRead(String key) {
     return operationsOf(key).stream()
         .filter(operation -> operation.client() == clients.size())
-        .flatMap(
-            operation ->
-                operation.outcome() instanceof Read read ? Stream.of(read) : Stream.empty())
+        .flatMap(operation ->
+            operation.outcome() instanceof Read read ? Stream.of(read) : Stream.empty())
         .reduce((earlier, later) -> later)
         .orElseThrow();
   }

@@ -128,10 +128,9 @@ final class StoreScanner {
     boolean isValid =
         listed.equals(range.stream().filter(listed::contains).toList())
             && listed.size() <= scan.options().limit()
-            && end.filter(
-                    key ->
-                        !key.startsWith(scan.options().prefix())
-                            || ORDER.compare(key, scan.from()) <= 0)
+            && end.filter(key ->
+                    !key.startsWith(scan.options().prefix())
+                        || ORDER.compare(key, scan.from()) <= 0)
                 .isEmpty()
             && page.entries().stream().allMatch(each -> each.isPresent() != scan.keysOnly());
     if (!isValid) {

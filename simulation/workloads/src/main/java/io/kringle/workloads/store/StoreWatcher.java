@@ -58,11 +58,10 @@ final class StoreWatcher {
     Optional<Read> observed =
         Optional.ofNullable(latest.get(key))
             .filter(entry -> entry.value().isPresent())
-            .map(
-                entry ->
-                    new Read(
-                        entry.version(),
-                        entry.value().map(value -> Padding.remove(Bytes.of(value).toUtf8()))));
+            .map(entry ->
+                new Read(
+                    entry.version(),
+                    entry.value().map(value -> Padding.remove(Bytes.of(value).toUtf8()))));
     return observed.map(read::equals).orElse(read.value().isEmpty())
         ? Optional.empty()
         : Optional.of(

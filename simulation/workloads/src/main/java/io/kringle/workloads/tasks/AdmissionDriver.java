@@ -99,14 +99,12 @@ final class AdmissionDriver implements Driver {
   public void install(Application node) {
     if (context.hosts(node)) {
       Stream.concat(OFFERS.stream(), Stream.of(HUGE))
-          .forEach(
-              offer ->
-                  service(node, offer)
-                      .handleAsync(
-                          (number, call) -> {
-                            checker.handled(number, node.kringle().id());
-                            return use(node, offer).thenApply(over -> number);
-                          }));
+          .forEach(offer ->
+              service(node, offer)
+                  .handleAsync((number, call) -> {
+                    checker.handled(number, node.kringle().id());
+                    return use(node, offer).thenApply(over -> number);
+                  }));
     }
   }
 
@@ -162,11 +160,10 @@ final class AdmissionDriver implements Driver {
     context.await(context::openCall);
     checker.asked(
         context.fleet().joined().stream()
-            .map(
-                node ->
-                    node.kringle()
-                        .meters()
-                        .counter("kringle.refused", "service", HUGE.name(), "resource", "cpu"))
+            .map(node ->
+                node.kringle()
+                    .meters()
+                    .counter("kringle.refused", "service", HUGE.name(), "resource", "cpu"))
             .map(refusals -> Math.round(refusals.count()))
             .toList());
   }

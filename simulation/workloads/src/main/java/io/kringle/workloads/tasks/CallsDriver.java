@@ -61,13 +61,12 @@ public final class CallsDriver implements Driver {
 
   @Override
   public void audit() {
-    context.complete(
-        node -> {
-          service
-              .answered
-              .unconfirmed()
-              .forEach(request -> call(node, request, () -> service.answered.confirm(request)));
-          return service.answered.pending();
-        });
+    context.complete(node -> {
+      service
+          .answered
+          .unconfirmed()
+          .forEach(request -> call(node, request, () -> service.answered.confirm(request)));
+      return service.answered.pending();
+    });
   }
 }

@@ -136,11 +136,10 @@ final class TaskChecker {
     }
     attempts.values().stream()
         .flatMap(List::stream)
-        .forEach(
-            attempt -> {
-              attempt.isBeforeRestore = true;
-              retries.discard(attempt.run);
-            });
+        .forEach(attempt -> {
+          attempt.isBeforeRestore = true;
+          retries.discard(attempt.run);
+        });
   }
 
   /** Fails the run, for the checkers of single aspects of a queue. */

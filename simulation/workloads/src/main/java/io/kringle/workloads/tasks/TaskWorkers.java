@@ -73,12 +73,11 @@ record TaskWorkers(
           }
         });
     var unused =
-        done.whenComplete(
-            (result, failure) -> {
-              if (done.isCancelled()) {
-                revoked(node, attempt, isLong && !worked.isDone());
-              }
-            });
+        done.whenComplete((result, failure) -> {
+          if (done.isCancelled()) {
+            revoked(node, attempt, isLong && !worked.isDone());
+          }
+        });
     return done;
   }
 

@@ -146,11 +146,10 @@ final class ListAppend {
   private static KringleFuture<List<StoreEntry>> entries(ClientCall call, List<String> names) {
     return call.store()
         .getAll(names)
-        .thenApply(
-            results ->
-                results.stream()
-                    .map(result -> result.value().orElseThrow(() -> result.failure().orElseThrow()))
-                    .toList());
+        .thenApply(results ->
+            results.stream()
+                .map(result -> result.value().orElseThrow(() -> result.failure().orElseThrow()))
+                .toList());
   }
 
   private void scan(ClientCall call, List<Integer> keys) {
@@ -161,10 +160,8 @@ final class ListAppend {
         each(keys),
         call.store()
             .scan(options)
-            .thenApply(
-                page ->
-                    require(
-                        page.next().isEmpty(), "the scan needs a second page", page.entries())));
+            .thenApply(page ->
+                require(page.next().isEmpty(), "the scan needs a second page", page.entries())));
   }
 
   private static List<StoreEntry> require(boolean holds, String otherwise, List<StoreEntry> read) {
@@ -194,10 +191,9 @@ final class ListAppend {
         List.of(List.of(append)),
         store
             .get(name(append.key()))
-            .thenCompose(
-                list ->
-                    store.putIfVersion(
-                        list.key(), appended(list.text().orElse(""), append), list.version()))
+            .thenCompose(list ->
+                store.putIfVersion(
+                    list.key(), appended(list.text().orElse(""), append), list.version()))
             .thenApply(result -> require(result.written(), "the condition failed", List.of())));
   }
 
@@ -208,13 +204,12 @@ final class ListAppend {
         call,
         List.of(steps),
         entries(call, names(changes))
-            .thenCompose(
-                read ->
-                    call.store()
-                        .commit(
-                            new TreeMap<>(),
-                            List.copyOf(new Execution(changes, read).writes.values()),
-                            names(steps)))
+            .thenCompose(read ->
+                call.store()
+                    .commit(
+                        new TreeMap<>(),
+                        List.copyOf(new Execution(changes, read).writes.values()),
+                        names(steps)))
             .thenApply(
                 result -> require(result.committed(), "a condition failed", result.reads())));
   }

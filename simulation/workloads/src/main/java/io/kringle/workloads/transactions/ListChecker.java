@@ -147,10 +147,9 @@ final class ListChecker {
     return writer.appends().stream()
         .filter(append -> !wasSeen(append) && tookEffect(writer))
         .findFirst()
-        .map(
-            append ->
-                "%s is %s: list %d is finally %s"
-                    .formatted(writer, kind, append.key(), order(append.key())));
+        .map(append ->
+            "%s is %s: list %d is finally %s"
+                .formatted(writer, kind, append.key(), order(append.key())));
   }
 
   private Optional<String> cycle() {

@@ -167,13 +167,12 @@ public final class TransactionsDriver implements Driver {
   }
 
   private void insist(String what, Consumer<ClientCall> start) {
-    context.complete(
-        node -> {
-          ClientCall call = new ClientCall(context, node);
-          start.accept(call);
-          context.runUntil(() -> !call.isOpen(), RingContext.MAX_HEALING);
-          return call.hasSucceeded() ? Optional.empty() : Optional.of(what + " fails");
-        });
+    context.complete(node -> {
+      ClientCall call = new ClientCall(context, node);
+      start.accept(call);
+      context.runUntil(() -> !call.isOpen(), RingContext.MAX_HEALING);
+      return call.hasSucceeded() ? Optional.empty() : Optional.of(what + " fails");
+    });
   }
 
   @Override

@@ -25,11 +25,10 @@ record Command(String form, Function<Map<String, String>, BooleanSupplier> start
     List<String> names = new ArrayList<>();
     String pattern =
         NAME.matcher(form)
-            .replaceAll(
-                name -> {
-                  names.add(name.group(1));
-                  return name.group(2).isEmpty() ? "(\\\\S+)" : "(\\\\S.*)";
-                });
+            .replaceAll(name -> {
+              names.add(name.group(1));
+              return name.group(2).isEmpty() ? "(\\\\S+)" : "(\\\\S.*)";
+            });
     Matcher words = Pattern.compile(pattern).matcher(line);
     if (!words.matches()) {
       return Optional.empty();

@@ -149,13 +149,12 @@ final class MessageFilter {
     return Arrays.stream(components)
         .filter(component -> component.getName().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "%s has no field %s, but %s"
-                        .formatted(
-                            type.getSimpleName(),
-                            name,
-                            Arrays.stream(components).map(RecordComponent::getName).toList())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "%s has no field %s, but %s"
+                    .formatted(
+                        type.getSimpleName(),
+                        name,
+                        Arrays.stream(components).map(RecordComponent::getName).toList())));
   }
 }

@@ -110,9 +110,8 @@ final class ScenarioClient {
             stack.recover(
                 arc,
                 RecoveryConsent.LOSE_WRITES,
-                request.answer(
-                    recovery ->
-                        recovery.recovered() ? "done" : "refused, " + recovery.obstacles())));
+                request.answer(recovery ->
+                    recovery.recovered() ? "done" : "refused, " + recovery.obstacles())));
   }
 
   private BooleanSupplier subscribe(Map<String, String> words) {

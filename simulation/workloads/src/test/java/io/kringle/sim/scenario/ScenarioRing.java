@@ -188,11 +188,10 @@ final class ScenarioRing {
   List<String> describeReplicas(String key) {
     long number = arc(key).number();
     return up().stream()
-        .flatMap(
-            node ->
-                node.stack().records().arcs().stream()
-                    .filter(arc -> arc.number() == number)
-                    .map(replica -> ArcHistory.describe(node.self(), replica)))
+        .flatMap(node ->
+            node.stack().records().arcs().stream()
+                .filter(arc -> arc.number() == number)
+                .map(replica -> ArcHistory.describe(node.self(), replica)))
         .toList();
   }
 

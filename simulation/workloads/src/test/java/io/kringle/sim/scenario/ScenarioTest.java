@@ -33,10 +33,9 @@ final class ScenarioTest {
       List<Path> all = files.sorted().toList();
       assertThat(all).hasSizeGreaterThan(10);
       return all.stream()
-          .map(
-              file ->
-                  DynamicTest.dynamicTest(
-                      file.getFileName().toString(), file.toUri(), () -> verify(file)))
+          .map(file ->
+              DynamicTest.dynamicTest(
+                  file.getFileName().toString(), file.toUri(), () -> verify(file)))
           .toList();
     }
   }

@@ -132,11 +132,10 @@ enum PlantedLeaseBug {
       @Override
       public List<Item> items(Id collection, String after, int maxBytes) {
         return super.items(collection, after, maxBytes).stream()
-            .map(
-                item ->
-                    new Item(
-                        item.key(),
-                        Bytes.of(codec.encode(rewrite.apply(codec.decode(item.value().array()))))))
+            .map(item ->
+                new Item(
+                    item.key(),
+                    Bytes.of(codec.encode(rewrite.apply(codec.decode(item.value().array()))))))
             .toList();
       }
     };

@@ -112,12 +112,11 @@ final class PlantedTopicBugs {
    * to come.
    */
   static WorldFilter confirmedTooEarly() {
-    return sending(
-        () ->
-            message ->
-                message instanceof ParentHeartbeat beat && !beat.path().isEmpty()
-                    ? new ParentHeartbeat(beat.topic(), beat.last() + 3, beat.path(), beat.epochs())
-                    : message);
+    return sending(() ->
+        message ->
+            message instanceof ParentHeartbeat beat && !beat.path().isEmpty()
+                ? new ParentHeartbeat(beat.topic(), beat.last() + 3, beat.path(), beat.epochs())
+                : message);
   }
 
   /** An acceptor not remembered: an offer that is repeated is taken for another one. */
@@ -157,26 +156,24 @@ final class PlantedTopicBugs {
 
   /** A backlog not held: the topic is told to release each hold instead of placing it. */
   static WorldFilter backlogNotHeld(Codec codec) {
-    return sending(
-        () ->
-            message -> {
-              if (message instanceof Hop hop
-                  && codec.decode(hop.body().array()) instanceof ChangeHold change) {
-                Ledgers.Hold hold = change.hold();
-                Ledgers.Hold released =
-                    new Ledgers.Hold(
-                        hold.holder(), hold.generation(), Optional.empty(), hold.epoch());
-                Bytes body = Bytes.of(codec.encode(new ChangeHold(change.name(), released)));
-                return new Hop(
-                    hop.sequence(),
-                    hop.kind(),
-                    hop.key(),
-                    hop.origin(),
-                    hop.request(),
-                    hop.hops(),
-                    body);
-              }
-              return message;
-            });
+    return sending(() ->
+        message -> {
+          if (message instanceof Hop hop
+              && codec.decode(hop.body().array()) instanceof ChangeHold change) {
+            Ledgers.Hold hold = change.hold();
+            Ledgers.Hold released =
+                new Ledgers.Hold(hold.holder(), hold.generation(), Optional.empty(), hold.epoch());
+            Bytes body = Bytes.of(codec.encode(new ChangeHold(change.name(), released)));
+            return new Hop(
+                hop.sequence(),
+                hop.kind(),
+                hop.key(),
+                hop.origin(),
+                hop.request(),
+                hop.hops(),
+                body);
+          }
+          return message;
+        });
   }
 }

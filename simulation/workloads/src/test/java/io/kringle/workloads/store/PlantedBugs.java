@@ -188,66 +188,62 @@ final class PlantedBugs {
 
   /** A takeover that skips the read of a majority: every candidate claims to be up to date. */
   static WorldFilter takeoverWithoutALook() {
-    return sending(
-        () ->
-            (world, to, message, node) ->
-                message instanceof RequestVote request
-                    ? new RequestVote(
-                        request.arc(),
-                        request.range(),
-                        request.generation(),
-                        request.term(),
-                        request.pre(),
-                        Long.MAX_VALUE,
-                        Long.MAX_VALUE,
-                        Optional.empty(),
-                        request.released())
-                    : message);
+    return sending(() ->
+        (world, to, message, node) ->
+            message instanceof RequestVote request
+                ? new RequestVote(
+                    request.arc(),
+                    request.range(),
+                    request.generation(),
+                    request.term(),
+                    request.pre(),
+                    Long.MAX_VALUE,
+                    Long.MAX_VALUE,
+                    Optional.empty(),
+                    request.released())
+                : message);
   }
 
   /** A member votes for every candidate. */
   static WorldFilter voteForEveryCandidate() {
-    return sending(
-        () ->
-            (world, to, message, node) ->
-                message instanceof VoteReply reply
-                    ? new VoteReply(
-                        reply.arc(),
-                        reply.generation(),
-                        reply.term(),
-                        reply.pre(),
-                        reply.asked(),
-                        true,
-                        reply.restarted(),
-                        Optional.empty())
-                    : message);
+    return sending(() ->
+        (world, to, message, node) ->
+            message instanceof VoteReply reply
+                ? new VoteReply(
+                    reply.arc(),
+                    reply.generation(),
+                    reply.term(),
+                    reply.pre(),
+                    reply.asked(),
+                    true,
+                    reply.restarted(),
+                    Optional.empty())
+                : message);
   }
 
   /** A tombstone collected too early: what it knew is forgotten with it. */
   static WorldFilter tombstoneForgotten(Codec codec) {
-    return sending(
-        () ->
-            (world, to, message, node) ->
-                message instanceof ReplicationMessage replicated
-                    ? Forgery.withoutFloor(codec, replicated)
-                    : message);
+    return sending(() ->
+        (world, to, message, node) ->
+            message instanceof ReplicationMessage replicated
+                ? Forgery.withoutFloor(codec, replicated)
+                : message);
   }
 
   /** An operation id forgotten: each try of a write is one of its own. */
   static WorldFilter operationIdForgotten(Codec codec) {
-    return sending(
-        () ->
-            (world, to, message, node) ->
-                message instanceof Hop hop
-                    ? new Hop(
-                        hop.sequence(),
-                        hop.kind(),
-                        hop.key(),
-                        hop.origin(),
-                        hop.request(),
-                        hop.hops(),
-                        Forgery.withOperationNumber(codec, hop.body(), hop.request()))
-                    : message);
+    return sending(() ->
+        (world, to, message, node) ->
+            message instanceof Hop hop
+                ? new Hop(
+                    hop.sequence(),
+                    hop.kind(),
+                    hop.key(),
+                    hop.origin(),
+                    hop.request(),
+                    hop.hops(),
+                    Forgery.withOperationNumber(codec, hop.body(), hop.request()))
+                : message);
   }
 
   /**

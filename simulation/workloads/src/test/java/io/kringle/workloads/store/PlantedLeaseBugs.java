@@ -47,11 +47,10 @@ final class PlantedLeaseBugs {
             time.run();
             Optional.ofNullable(leases.get(new Term(append.arc(), append.term())))
                 .filter(lease -> time.ticks - lease.at <= LEASE_TICKS)
-                .ifPresent(
-                    lease -> {
-                      AppendReply same = PlantedBugs.accepted(append, lease.index, append.round());
-                      after(PlantedBugs.SHORTLY, () -> node.get().received(lease.by, same));
-                    });
+                .ifPresent(lease -> {
+                  AppendReply same = PlantedBugs.accepted(append, lease.index, append.round());
+                  after(PlantedBugs.SHORTLY, () -> node.get().received(lease.by, same));
+                });
           }
           return super.send(to, message);
         }

@@ -100,9 +100,8 @@ final class PlantedWritePathBugs {
 
   private static boolean isCalledByOverlay() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames.anyMatch(frame -> frame.getClassName().equals(Overlay.class.getName())));
+        .walk(frames ->
+            frames.anyMatch(frame -> frame.getClassName().equals(Overlay.class.getName())));
   }
 
   /** The storage reports rows as written while it holds them back, so the log is cut too early. */

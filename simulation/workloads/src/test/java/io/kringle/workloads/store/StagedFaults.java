@@ -247,11 +247,10 @@ final class StagedFaults implements Driver {
   /** Lets a node leave under load, so that arcs merge, while a flag is set for the network. */
   void merge(AtomicBoolean isMerging) {
     isMerging.set(true);
-    leave(
-        others -> {
-          operate(others, 5 * BURST, MERGING.dividedBy(5 * BURST));
-          isMerging.set(false);
-        });
+    leave(others -> {
+      operate(others, 5 * BURST, MERGING.dividedBy(5 * BURST));
+      isMerging.set(false);
+    });
   }
 
   private void leave(Consumer<List<SimulatedMachine>> meanwhile) {

@@ -52,11 +52,8 @@ final class UncommittedRows extends ForwardingWorld {
       }
     }
     rows.values()
-        .removeIf(
-            row ->
-                row.arc == append.arc()
-                    && row.term == append.term()
-                    && row.index <= append.commit());
+        .removeIf(row ->
+            row.arc == append.arc() && row.term == append.term() && row.index <= append.commit());
   }
 
   /** Returns the row of a key that was proposed in the current term. */

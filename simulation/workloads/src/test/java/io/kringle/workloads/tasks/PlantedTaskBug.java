@@ -321,11 +321,9 @@ enum PlantedTaskBug {
         public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
           List<Item> puts =
               change.puts().stream()
-                  .filter(
-                      put ->
-                          !(codec.decode(put.value().array())
-                                  instanceof TaskItem.ScheduleState item)
-                              || item.added() == 0)
+                  .filter(put ->
+                      !(codec.decode(put.value().array()) instanceof TaskItem.ScheduleState item)
+                          || item.added() == 0)
                   .toList();
           return super.change(collection, new Change(puts, change.removed()), done);
         }
@@ -470,9 +468,8 @@ enum PlantedTaskBug {
     @Override
     public List<Item> items(Id collection, String after, int maxBytes) {
       return super.items(collection, after, maxBytes).stream()
-          .filter(
-              item ->
-                  own.contains(item.key()) || !type.isInstance(codec.decode(item.value().array())))
+          .filter(item ->
+              own.contains(item.key()) || !type.isInstance(codec.decode(item.value().array())))
           .toList();
     }
   }

@@ -122,11 +122,10 @@ public final class Load {
         CompletableFuture<?> result = onLoop(operation.apply(next)).toCompletableFuture();
         if (!result.isDone()) {
           var unused =
-              result.whenComplete(
-                  (value, failure) -> {
-                    record(sent, failure);
-                    repeat(isDue, operation);
-                  });
+              result.whenComplete((value, failure) -> {
+                record(sent, failure);
+                repeat(isDue, operation);
+              });
           return;
         }
         // A callback on a completed future would recurse without bound.
@@ -183,11 +182,10 @@ public final class Load {
         pause(TICK);
       } else {
         onLoop(operation.apply(sent++))
-            .whenComplete(
-                (value, failure) -> {
-                  record(due, failure);
-                  finished.release();
-                });
+            .whenComplete((value, failure) -> {
+              record(due, failure);
+              finished.release();
+            });
       }
     }
     return sent;

@@ -164,13 +164,8 @@ public final class ComparisonPages {
     List<String> failures =
         results.rows().stream()
             .filter(row -> row.metric().equals(Turns.FAILURES))
-            .map(
-                row ->
-                    (long) row.figure().max()
-                        + " of "
-                        + row.system().id()
-                        + " in "
-                        + row.workload())
+            .map(row ->
+                (long) row.figure().max() + " of " + row.system().id() + " in " + row.workload())
             .toList();
     return ("- Date: " + distinct(Row::date) + ". Machine: " + distinct(Row::machine) + ".\n")
         + ("- Versions: " + distinct(Row::version) + ".\n")

@@ -59,9 +59,8 @@ public final class Turns {
     }
     values.keySet().removeIf(key -> failed.containsKey(key.system()));
     Map<Key, Figure> figures = new LinkedHashMap<>();
-    values.forEach(
-        (key, rounds) ->
-            figures.put(key, key.metric().equals(FAILURES) ? sum(rounds) : new Figure(rounds)));
+    values.forEach((key, rounds) ->
+        figures.put(key, key.metric().equals(FAILURES) ? sum(rounds) : new Figure(rounds)));
     return figures;
   }
 

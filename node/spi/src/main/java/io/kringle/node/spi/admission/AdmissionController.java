@@ -153,12 +153,11 @@ public final class AdmissionController {
       waiter.load.becomeQueue();
     }
     var unused =
-        place.whenComplete(
-            (giveBack, cancelled) -> {
-              if (cancelled != null) {
-                withdraw(waiter);
-              }
-            });
+        place.whenComplete((giveBack, cancelled) -> {
+          if (cancelled != null) {
+            withdraw(waiter);
+          }
+        });
     change(waiter.load, news -> {});
     return place;
   }

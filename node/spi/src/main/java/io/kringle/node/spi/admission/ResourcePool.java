@@ -78,14 +78,13 @@ public final class ResourcePool {
   /** Describes the usage of the needed resources. */
   String describe(List<ResourceRequest> needs) {
     return needs.stream()
-        .map(
-            need ->
-                String.format(
-                    Locale.ROOT,
-                    "the resource %s is in use: %.1f of this node's %.1f units are reserved",
-                    need.resource(),
-                    used(need.resource()),
-                    declared(need)))
+        .map(need ->
+            String.format(
+                Locale.ROOT,
+                "the resource %s is in use: %.1f of this node's %.1f units are reserved",
+                need.resource(),
+                used(need.resource()),
+                declared(need)))
         .collect(Collectors.joining(", "));
   }
 }

@@ -84,11 +84,8 @@ final class ServiceLoad {
   boolean competesFor(List<ResourceRequest> others) {
     return !isIdle()
         && needs.stream()
-            .anyMatch(
-                need ->
-                    others.stream()
-                        .map(ResourceRequest::resource)
-                        .anyMatch(need.resource()::equals));
+            .anyMatch(need ->
+                others.stream().map(ResourceRequest::resource).anyMatch(need.resource()::equals));
   }
 
   /** Tasks may run for hours, so a request waits only for short ones. */

@@ -83,10 +83,9 @@ public final class HostReports {
     List<HostedName.Host> hosts =
         HOST.matcher(report.group(3))
             .results()
-            .map(
-                host ->
-                    new HostedName.Host(
-                        host.group(1), host.group(2), host.group(3), host.group(4).equals("true")))
+            .map(host ->
+                new HostedName.Host(
+                    host.group(1), host.group(2), host.group(3), host.group(4).equals("true")))
             .toList();
     return new HostedName(
         Kind.valueOf(report.group(1)), report.group(4), Integer.parseInt(report.group(2)), hosts);

@@ -173,10 +173,9 @@ final class ClassCheck {
         Stream.of(key.getRawClass().getMethods())
             .filter(
                 method -> method.getName().equals("toString") && method.getParameterCount() == 0)
-            .anyMatch(
-                method ->
-                    method.getDeclaringClass() == Object.class
-                        || (key.isRecordType() && Modifier.isFinal(method.getModifiers())));
+            .anyMatch(method ->
+                method.getDeclaringClass() == Object.class
+                    || (key.isRecordType() && Modifier.isFinal(method.getModifiers())));
     DeserializationContext context = Shape.context(mapper);
     KeyDeserializer keys = context.findKeyDeserializer(key, null);
     return isForDisplay || DriftProbe.changesKey(keys, context);

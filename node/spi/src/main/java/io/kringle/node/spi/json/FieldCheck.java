@@ -174,10 +174,8 @@ final class FieldCheck {
     return List.of(int.class, Integer.class, boolean.class).contains(field.getType())
         && field.getName().toLowerCase(Locale.ROOT).contains("hash")
         && Stream.of(type.getMethods())
-            .anyMatch(
-                method ->
-                    method.getName().equals("hashCode")
-                        && method.getDeclaringClass() != Object.class);
+            .anyMatch(method ->
+                method.getName().equals("hashCode") && method.getDeclaringClass() != Object.class);
   }
 
   /**

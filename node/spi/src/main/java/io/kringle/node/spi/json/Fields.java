@@ -37,12 +37,11 @@ public final class Fields {
     }
     boolean hasEquals =
         Stream.of(type.getMethods())
-            .anyMatch(
-                method ->
-                    method.getName().equals("equals")
-                        && method.getParameterCount() == 1
-                        && method.getParameterTypes()[0] == Object.class
-                        && method.getDeclaringClass() != Object.class);
+            .anyMatch(method ->
+                method.getName().equals("equals")
+                    && method.getParameterCount() == 1
+                    && method.getParameterTypes()[0] == Object.class
+                    && method.getDeclaringClass() != Object.class);
     return new Layout(List.copyOf(accessible), isComplete, hasEquals);
   }
 

@@ -59,10 +59,9 @@ record Shape(
     return description.findAnySetterAccessor() != null
         || description.findPOJOBuilder() != null
         || description.findProperties().stream()
-            .anyMatch(
-                each ->
-                    each.hasConstructorParameter()
-                        && each.getConstructorParameter().hasAnnotation(JsonAnySetter.class));
+            .anyMatch(each ->
+                each.hasConstructorParameter()
+                    && each.getConstructorParameter().hasAnnotation(JsonAnySetter.class));
   }
 
   static JsonSerializer<Object> serializer(JavaType type, ObjectMapper mapper)

@@ -105,11 +105,10 @@ public final class CallerContext {
   }
 
   private void run(Runnable code) {
-    call(
-        () -> {
-          code.run();
-          return true;
-        });
+    call(() -> {
+      code.run();
+      return true;
+    });
   }
 
   private boolean wraps(Object code) {

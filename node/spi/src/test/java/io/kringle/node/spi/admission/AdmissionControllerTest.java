@@ -156,14 +156,13 @@ class AdmissionControllerTest {
     for (int i = 1; i < 100; i++) {
       Optional<AdmissionController.Refusal> refusal = enter(i, 1, ResourceRequest.cpu(1));
       refused += refusal.isPresent() ? 1 : 0;
-      refusal.ifPresent(
-          reason -> {
-            assertThat(reason.reason())
-                .contains(
-                    "the resource cpu is in use: 2.0 of this node's 2.0 units are reserved",
-                    "requests are waiting");
-            assertThat(reason.retryAfter()).isBetween(Duration.ofMillis(5), Duration.ofMillis(20));
-          });
+      refusal.ifPresent(reason -> {
+        assertThat(reason.reason())
+            .contains(
+                "the resource cpu is in use: 2.0 of this node's 2.0 units are reserved",
+                "requests are waiting");
+        assertThat(reason.retryAfter()).isBetween(Duration.ofMillis(5), Duration.ofMillis(20));
+      });
     }
     assertThat(99 - refused).as("two run, and 20 ms of work wait").isBetween(8, 12);
     assertThat(refused("resize", "cpu")).isEqualTo(refused);

@@ -312,11 +312,8 @@ final class UnknownFieldsTest {
         .isThrownBy(() -> update(Fragile.class, "{'x':1}", old -> new Fragile("a")))
         .withMessageContaining("replace the record whole");
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                PayloadTypes.DEFAULT
-                    .of(Address.class)
-                    .rewrite(bytes("{'city':{}}"), new Address("A")))
+        .isThrownBy(() ->
+            PayloadTypes.DEFAULT.of(Address.class).rewrite(bytes("{'city':{}}"), new Address("A")))
         .withMessageContaining("replace the record whole");
   }
 }

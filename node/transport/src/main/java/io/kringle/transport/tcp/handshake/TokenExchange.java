@@ -60,11 +60,10 @@ public final class TokenExchange {
     return tokens
         .get()
         .verify(text.get(), client, from)
-        .exceptionally(
-            outage ->
-                new Verdict.Deferred(
-                    "cannot verify the access token, because the nodes that store it are"
-                        + " unavailable"));
+        .exceptionally(outage ->
+            new Verdict.Deferred(
+                "cannot verify the access token, because the nodes that store it are"
+                    + " unavailable"));
   }
 
   public void accept(Grant grant) {

@@ -43,9 +43,8 @@ final class Splice extends ChannelInboundHandlerAdapter {
         .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES));
     from.pipeline().addLast(new IdleStateHandler(0, 0, IDLE_SECONDS), new Splice(pace, from, to));
     from.closeFuture()
-        .addListener(
-            down ->
-                to.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE));
+        .addListener(down ->
+            to.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE));
     from.config().setAutoRead(true);
   }
 

@@ -69,12 +69,11 @@ public final class Splicer {
       thread = newThread.get();
     }
     EventLoop target = thread.next();
-    target.execute(
-        () -> {
-          target.register(one);
-          target.register(other);
-          start.run();
-        });
+    target.execute(() -> {
+      target.register(one);
+      target.register(other);
+      start.run();
+    });
   }
 
   private void end(Runnable ended) {

@@ -174,12 +174,10 @@ final class Swarm {
     return links.stream()
         .filter(link -> !link.isTransferring() && link.idleNanos() > GRACE.toNanos())
         .max(Comparator.comparingLong(Link::idleNanos))
-        .or(
-            () ->
-                links.stream()
-                    .filter(
-                        link -> link.hasCarriedPiece() && now - link.openedNanos > TURN.toNanos())
-                    .findFirst());
+        .or(() ->
+            links.stream()
+                .filter(link -> link.hasCarriedPiece() && now - link.openedNanos > TURN.toNanos())
+                .findFirst());
   }
 
   void remove(Link link) {

@@ -45,19 +45,18 @@ final class BlobScan {
         strays.add(file);
       }
     }
-    blobs.forEach(
-        (id, own) -> {
-          try {
-            recover(id, own, load);
-          } catch (KringleException e) {
-            LOG.warn(
-                "keeping {} until this node gets the blob again, which reuses the intact pieces:"
-                    + " {}",
-                own,
-                e.getMessage());
-            strays.addAll(own);
-          }
-        });
+    blobs.forEach((id, own) -> {
+      try {
+        recover(id, own, load);
+      } catch (KringleException e) {
+        LOG.warn(
+            "keeping {} until this node gets the blob again, which reuses the intact pieces:"
+                + " {}",
+            own,
+            e.getMessage());
+        strays.addAll(own);
+      }
+    });
     return strays;
   }
 

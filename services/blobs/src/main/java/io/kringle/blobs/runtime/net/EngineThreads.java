@@ -84,11 +84,10 @@ final class EngineThreads {
     try {
       CompletableFuture.supplyAsync(task, pool)
           .thenAccept(result::complete)
-          .exceptionally(
-              failure -> {
-                result.completeExceptionally(ApiFailures.of(failure));
-                return null;
-              });
+          .exceptionally(failure -> {
+            result.completeExceptionally(ApiFailures.of(failure));
+            return null;
+          });
     } catch (RejectedExecutionException full) {
       String message =
           "this node runs the maximum of %d blob transfers or %d other blob operations; retry later"

@@ -150,13 +150,12 @@ final class PieceReceiver {
     writes =
         writes
             .thenApplyAsync(previous -> write(index, data, isLast), traffic.disk)
-            .handle(
-                (outcome, failure) -> {
-                  data.release();
-                  hasFailed |= failure != null;
-                  traffic.onLoop(() -> stored(index, length, outcome, failure));
-                  return null;
-                });
+            .handle((outcome, failure) -> {
+              data.release();
+              hasFailed |= failure != null;
+              traffic.onLoop(() -> stored(index, length, outcome, failure));
+              return null;
+            });
   }
 
   /** Returns the outcome after the last chunk of a piece. */

@@ -282,9 +282,8 @@ public final class SwarmEngine implements BlobEngine {
   /** A sync fails if it finds a damaged piece, which is then downloaded again. */
   private CompletionStage<Void> downloadAndSync(BlobFile file) {
     return download(file)
-        .thenCompose(
-            done ->
-                file.isSynced() ? completedFuture(true) : threads.run(threads.copies, file::sync))
+        .thenCompose(done ->
+            file.isSynced() ? completedFuture(true) : threads.run(threads.copies, file::sync))
         .thenCompose(isSynced -> isSynced ? completedFuture(null) : downloadAndSync(file));
   }
 
@@ -352,15 +351,14 @@ public final class SwarmEngine implements BlobEngine {
 
   /** Marks change on the same thread, so the condition still holds at the deletion. */
   private CompletionStage<Void> remove(BlobId id, Predicate<BlobFile> condition) {
-    return threads.change(
-        () ->
-            uploads.unlessOpen(
-                id,
-                () -> {
-                  if (store().find(id).filter(condition).isPresent() && store().delete(id)) {
-                    removed(id);
-                  }
-                }));
+    return threads.change(() ->
+        uploads.unlessOpen(
+            id,
+            () -> {
+              if (store().find(id).filter(condition).isPresent() && store().delete(id)) {
+                removed(id);
+              }
+            }));
   }
 
   @Override

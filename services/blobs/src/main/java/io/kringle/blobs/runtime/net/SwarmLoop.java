@@ -216,14 +216,13 @@ final class SwarmLoop implements SwarmHost {
 
   private void closeIdle() {
     Map.copyOf(open)
-        .forEach(
-            (id, blob) -> {
-              boolean isBusy = !blob.downloads.isEmpty() || swarms.peers(id) > 0;
-              if (!isBusy && !blob.wasUsed) {
-                close(id, null);
-              }
-              blob.wasUsed = isBusy;
-            });
+        .forEach((id, blob) -> {
+          boolean isBusy = !blob.downloads.isEmpty() || swarms.peers(id) > 0;
+          if (!isBusy && !blob.wasUsed) {
+            close(id, null);
+          }
+          blob.wasUsed = isBusy;
+        });
   }
 
   ChannelHandler accept(Peer from) {
@@ -266,12 +265,11 @@ final class SwarmLoop implements SwarmHost {
         traffic
             .loop
             .schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS)
-            .addListener(
-                ran -> {
-                  if (!ran.isSuccess() && !ran.isCancelled()) {
-                    LOG.error("a timer of the piece exchange failed", ran.cause());
-                  }
-                });
+            .addListener(ran -> {
+              if (!ran.isSuccess() && !ran.isCancelled()) {
+                LOG.error("a timer of the piece exchange failed", ran.cause());
+              }
+            });
     return () -> scheduled.cancel(false);
   }
 
@@ -286,13 +284,12 @@ final class SwarmLoop implements SwarmHost {
             });
     dialer
         .apply(peer, handler)
-        .whenComplete(
-            (channel, failure) -> {
-              if (failure != null) {
-                LOG.debug("cannot open a blob connection to {}: {}", peer, failure.getMessage());
-                traffic.onLoop(session::closed);
-              }
-            });
+        .whenComplete((channel, failure) -> {
+          if (failure != null) {
+            LOG.debug("cannot open a blob connection to {}: {}", peer, failure.getMessage());
+            traffic.onLoop(session::closed);
+          }
+        });
   }
 
   @Override
@@ -326,9 +323,8 @@ final class SwarmLoop implements SwarmHost {
   public void stalled(BlobId id, String reason) {
     BlobFile file = file(id);
     String message = "the download of blob " + id + " has stalled: " + reason;
-    traffic.onLoop(
-        () ->
-            close(id, file.isComplete() ? null : new KringleException(Kind.UNAVAILABLE, message)));
+    traffic.onLoop(() ->
+        close(id, file.isComplete() ? null : new KringleException(Kind.UNAVAILABLE, message)));
   }
 
   @Override

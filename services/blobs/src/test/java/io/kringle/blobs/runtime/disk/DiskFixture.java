@@ -142,11 +142,10 @@ abstract class DiskFixture implements BlobStore.Listener {
 
   static void assertFails(Kind kind, ThrowingCallable call) {
     assertThatThrownBy(call)
-        .satisfies(
-            thrown ->
-                assertThat(thrown instanceof KringleException ? thrown : thrown.getCause())
-                    .isInstanceOfSatisfying(
-                        KringleException.class,
-                        e -> assertThat(e.kind()).as(e.getMessage()).isEqualTo(kind)));
+        .satisfies(thrown ->
+            assertThat(thrown instanceof KringleException ? thrown : thrown.getCause())
+                .isInstanceOfSatisfying(
+                    KringleException.class,
+                    e -> assertThat(e.kind()).as(e.getMessage()).isEqualTo(kind)));
   }
 }

@@ -14,12 +14,11 @@ class BandwidthLimiterTest {
       new BandwidthLimiter(clock.eventLoop(), () -> nanos, 1_000_000);
 
   private void transferForever(int connection) {
-    limiter.await(
-        allowed -> {
-          bytes[connection] += allowed;
-          transferForever(connection);
-          return allowed;
-        });
+    limiter.await(allowed -> {
+      bytes[connection] += allowed;
+      transferForever(connection);
+      return allowed;
+    });
   }
 
   private void pass(int millis) {

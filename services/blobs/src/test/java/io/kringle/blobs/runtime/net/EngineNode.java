@@ -77,11 +77,10 @@ final class EngineNode implements Inbound, AccessTokens, BlobTracker {
     this.directory = directory;
     SigningKey own = SigningKey.create();
     Credentials credentials =
-        key.map(
-                ring ->
-                    token.isPresent()
-                        ? Credentials.ofClient(own, ring.certificatePem())
-                        : admit(ring, own))
+        key.map(ring ->
+                token.isPresent()
+                    ? Credentials.ofClient(own, ring.certificatePem())
+                    : admit(ring, own))
             .orElseGet(() -> Credentials.of(own));
     Mode mode = key.isPresent() ? Mode.REQUIRE : Mode.OPEN;
     PeerAuthenticator authenticator =

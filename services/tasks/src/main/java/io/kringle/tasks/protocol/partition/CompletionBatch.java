@@ -195,9 +195,8 @@ final class CompletionBatch {
     follower.ifPresent(found -> Lanes.remove(draft, found));
     Optional<OpenTask> dropped = task.or(() -> follower.map(CollectionView.Found::item));
     int started = running == null ? 0 : running.claim().attempt();
-    dropped.ifPresent(
-        found ->
-            finish(found, state, 0, Math.max(started, found.attempt()), reason, Optional.empty()));
+    dropped.ifPresent(found ->
+        finish(found, state, 0, Math.max(started, found.attempt()), reason, Optional.empty()));
     return dropped.isPresent();
   }
 

@@ -110,12 +110,11 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
         .flatMap(key -> partition.items.find(Pointer.class, key))
         .map(Pointer::to)
         .filter(id -> !partition.attempts.containsKey(id))
-        .filter(
-            id ->
-                partition
-                    .waiting(id)
-                    .filter(holder -> partition.isLate(partition.positionOf(id).orElse(id), holder))
-                    .isPresent());
+        .filter(id ->
+            partition
+                .waiting(id)
+                .filter(holder -> partition.isLate(partition.positionOf(id).orElse(id), holder))
+                .isPresent());
   }
 
   /**

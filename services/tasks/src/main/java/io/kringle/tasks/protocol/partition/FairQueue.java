@@ -213,10 +213,9 @@ final class FairQueue {
 
   boolean hasDue() {
     return byName.values().stream()
-        .anyMatch(
-            queue ->
-                queue.from().filter(this::isDue).isPresent()
-                    && queue.first().filter(this::isDue).isPresent());
+        .anyMatch(queue ->
+            queue.from().filter(this::isDue).isPresent()
+                && queue.first().filter(this::isDue).isPresent());
   }
 
   /** Returns a lower bound on the milliseconds until the next task is due. */

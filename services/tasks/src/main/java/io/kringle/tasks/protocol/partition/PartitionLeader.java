@@ -149,29 +149,26 @@ public final class PartitionLeader implements ServiceState {
     report.warnings(
         Finding.HANDLER_STALLED,
         dispatcher.stalledWorkers().stream()
-            .map(
-                worker ->
-                    "the attempts of "
-                        + name
-                        + " on "
-                        + worker
-                        + " time out, and none finishes; take a thread dump, and restart it")
+            .map(worker ->
+                "the attempts of "
+                    + name
+                    + " on "
+                    + worker
+                    + " time out, and none finishes; take a thread dump, and restart it")
             .toList());
     report.actions(
         Finding.WORK_LOSES_PROCESSES,
         partition.culprits.keySet().stream()
-            .filter(
-                id ->
-                    partition.context.now() - Objects.requireNonNull(partition.culprits.get(id))
-                        < CULPRIT_RETENTION.toNanos())
-            .map(
-                id ->
-                    "task "
-                        + partition.externalId(id)
-                        + " of "
-                        + name
-                        + " keeps losing its workers, and may be what ends them; fix its handler,"
-                        + " or cancel it")
+            .filter(id ->
+                partition.context.now() - Objects.requireNonNull(partition.culprits.get(id))
+                    < CULPRIT_RETENTION.toNanos())
+            .map(id ->
+                "task "
+                    + partition.externalId(id)
+                    + " of "
+                    + name
+                    + " keeps losing its workers, and may be what ends them; fix its handler,"
+                    + " or cancel it")
             .toList(),
         "task list");
   }

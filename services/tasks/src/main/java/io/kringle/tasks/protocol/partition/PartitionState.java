@@ -125,11 +125,10 @@ final class PartitionState implements TenantQueue.Source {
     Lanes lanes = new Lanes(items);
     items
         .all(TaskItem.Claim.class, PartitionKeys.CLAIM)
-        .forEach(
-            claim ->
-                items
-                    .find(TaskItem.OpenTask.class, PartitionKeys.TASK + claim.item().position())
-                    .ifPresent(lanes::prefetch));
+        .forEach(claim ->
+            items
+                .find(TaskItem.OpenTask.class, PartitionKeys.TASK + claim.item().position())
+                .ifPresent(lanes::prefetch));
     List.of(PartitionKeys.OUTCOME, PartitionKeys.DEAD, PartitionKeys.SCHEDULE)
         .forEach(items::prefetchAll);
     List.of(PartitionKeys.JOB, PartitionKeys.START_LOG).forEach(context.stored()::get);

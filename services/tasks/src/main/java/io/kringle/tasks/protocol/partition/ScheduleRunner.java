@@ -240,9 +240,8 @@ final class ScheduleRunner {
     return partition
         .positionOf(id)
         .filter(position -> !partition.isClaimed(position))
-        .flatMap(
-            position ->
-                partition.waiting(id).flatMap(task -> partition.untilExpiry(position, task)));
+        .flatMap(position ->
+            partition.waiting(id).flatMap(task -> partition.untilExpiry(position, task)));
   }
 
   /** Enqueues the due tasks of one schedule, as many as fit into one change. */

@@ -26,10 +26,9 @@ public record SuspendedPartition(StoredItems items) {
   /** Names the partition for the operator. */
   public String describe() {
     return queue()
-        .map(
-            queue ->
-                "queue '%s' (partition %d)"
-                    .formatted(queue, Partitions.ofCollection(queue, items.id())))
+        .map(queue ->
+            "queue '%s' (partition %d)"
+                .formatted(queue, Partitions.ofCollection(queue, items.id())))
         .orElse("a partition of a queue");
   }
 
@@ -39,10 +38,8 @@ public record SuspendedPartition(StoredItems items) {
    */
   public Map<String, Message> remainder() {
     return metadata()
-        .map(
-            old ->
-                old.stamped(
-                    plausible(old.sequence()), plausible(old.time()), plausible(old.ahead())))
+        .map(old ->
+            old.stamped(plausible(old.sequence()), plausible(old.time()), plausible(old.ahead())))
         .map(old -> old.deleted(old.layout()).named(queue().orElse("")))
         .map(empty -> Collections.<String, Message>singletonMap(PartitionKeys.METADATA, empty))
         .orElseGet(Collections::emptyMap);

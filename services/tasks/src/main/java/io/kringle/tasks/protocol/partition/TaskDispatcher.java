@@ -108,11 +108,10 @@ final class TaskDispatcher {
     boolean hasSuspect() {
       return partition.context.now() - suspectSince < MAX_APART.toNanos()
           && suspect
-              .filter(
-                  token ->
-                      promised > 0
-                          || partition.attempts.values().stream()
-                              .anyMatch(each -> each.claim().token() == token))
+              .filter(token ->
+                  promised > 0
+                      || partition.attempts.values().stream()
+                          .anyMatch(each -> each.claim().token() == token))
               .isPresent();
     }
 
@@ -436,13 +435,12 @@ final class TaskDispatcher {
   }
 
   private void decided(Map<Worker, List<PartitionState.Attempt>> given) {
-    given.forEach(
-        (worker, attempts) -> {
-          worker.settle(attempts);
-          if (worker.poll.isPresent()) {
-            reply(worker, attempts.stream().map(TaskDispatcher::assignment).toList());
-          }
-        });
+    given.forEach((worker, attempts) -> {
+      worker.settle(attempts);
+      if (worker.poll.isPresent()) {
+        reply(worker, attempts.stream().map(TaskDispatcher::assignment).toList());
+      }
+    });
   }
 
   /** Returns the attempts of workers that are gone. */

@@ -172,15 +172,12 @@ record TaskQueries(PartitionState partition, TaskDispatcher dispatch, TaskComple
         .flatMap(partition::positionOf)
         .filter(open -> !schedule.overlaps())
         .flatMap(open -> find(last))
-        .map(
-            task ->
-                "%s until task %s finishes: %s"
-                    .formatted(
-                        untilNext <= 0
-                            ? "the next occurrence is delayed"
-                            : "occurrences are skipped",
-                        partition.externalId(last),
-                        task.reason()))
+        .map(task ->
+            "%s until task %s finishes: %s"
+                .formatted(
+                    untilNext <= 0 ? "the next occurrence is delayed" : "occurrences are skipped",
+                    partition.externalId(last),
+                    task.reason()))
         .orElseGet(() -> "due in " + brief(Duration.ofMillis(Math.max(0, untilNext))));
   }
 

@@ -152,11 +152,10 @@ final class TenantQueue {
         .getValue()
         .copy()
         .map(task -> new CollectionView.Found<>(position, task))
-        .or(
-            () ->
-                source.read(position, 1).stream()
-                    .filter(found -> found.key().equals(position))
-                    .findFirst());
+        .or(() ->
+            source.read(position, 1).stream()
+                .filter(found -> found.key().equals(position))
+                .findFirst());
   }
 
   boolean contains(String position) {

@@ -45,12 +45,11 @@ public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, Cr
         .filter(
             time -> time.compareTo(Every.MIN_PERIOD) >= 0 && time.compareTo(Every.MAX_PERIOD) <= 0)
         .<Result<Recurrence>>map(time -> Result.ok(new Every(time.toMillis())))
-        .orElseGet(
-            () ->
-                invalid(
-                    "the interval must be between 1s and 3650d, such as 90s or 2h, not '"
-                        + period
-                        + "'"));
+        .orElseGet(() ->
+            invalid(
+                "the interval must be between 1s and 3650d, such as 90s or 2h, not '"
+                    + period
+                    + "'"));
   }
 
   private static Result<Recurrence> once(String time) {

@@ -73,11 +73,10 @@ final class AkkaSharding implements EchoActors {
         Entity.of(
             TYPE,
             context ->
-                Behaviors.receiveMessage(
-                    message -> {
-                      message.replyTo().tell(message.payload());
-                      return Behaviors.same();
-                    })));
+                Behaviors.receiveMessage(message -> {
+                  message.replyTo().tell(message.payload());
+                  return Behaviors.same();
+                })));
   }
 
   public static void main(String[] given) throws IOException, InterruptedException {

@@ -88,11 +88,8 @@ final class EtcdBank implements Bank.Rival {
         .Then(add(from, -1), add(to, 1))
         .Else(Op.get(from.getKey(), LOCAL), Op.get(to.getKey(), LOCAL))
         .commit()
-        .thenCompose(
-            result ->
-                result.isSucceeded()
-                    ? CompletableFuture.completedFuture(result)
-                    : transfer(result));
+        .thenCompose(result ->
+            result.isSucceeded() ? CompletableFuture.completedFuture(result) : transfer(result));
   }
 
   private static Cmp isUnchanged(KeyValue read) {

@@ -115,9 +115,8 @@ final class EtcdCluster implements Cluster {
   @Override
   public CompletionStage<?> putAll(Map<String, byte[]> records) {
     Txn transaction = store.txn();
-    records.forEach(
-        (key, value) ->
-            transaction.Then(Op.put(bytes(key), ByteSequence.from(value), PutOption.DEFAULT)));
+    records.forEach((key, value) ->
+        transaction.Then(Op.put(bytes(key), ByteSequence.from(value), PutOption.DEFAULT)));
     return transaction.commit();
   }
 
@@ -126,11 +125,10 @@ final class EtcdCluster implements Cluster {
     return store
         .get(bytes(key))
         .thenCompose(found -> replace(found.getKvs().get(0), change))
-        .thenCompose(
-            result ->
-                result.isSucceeded()
-                    ? CompletableFuture.completedFuture(null)
-                    : update(key, change).thenApply(done -> null));
+        .thenCompose(result ->
+            result.isSucceeded()
+                ? CompletableFuture.completedFuture(null)
+                : update(key, change).thenApply(done -> null));
   }
 
   private CompletionStage<TxnResponse> replace(KeyValue old, UnaryOperator<byte[]> change) {

@@ -78,14 +78,13 @@ record KringleCluster(KringleStore store, KringleTopics topics) implements Clust
     return store
         .scan(options)
         .onLoop()
-        .thenCompose(
-            page -> {
-              page.entries().forEach(entry -> values.add(entry.value().orElseThrow()));
-              int missing = options.limit() - page.entries().size();
-              return missing == 0 || page.next().isEmpty()
-                  ? CompletableFuture.completedFuture(values)
-                  : scan(options.withAfter(page.next()).withLimit(missing), values);
-            });
+        .thenCompose(page -> {
+          page.entries().forEach(entry -> values.add(entry.value().orElseThrow()));
+          int missing = options.limit() - page.entries().size();
+          return missing == 0 || page.next().isEmpty()
+              ? CompletableFuture.completedFuture(values)
+              : scan(options.withAfter(page.next()).withLimit(missing), values);
+        });
   }
 
   @Override

@@ -49,14 +49,13 @@ final class MillionRecords {
   CompletionStage<?> get() {
     int number = ThreadLocalRandom.current().nextInt(loaded);
     return Load.onLoop(cluster.get(key(number)))
-        .thenAccept(
-            value -> {
-              if (value == null
-                  || value.length != VALUE_BYTES
-                  || ByteBuffer.wrap(value).getInt() != number) {
-                throw new IllegalStateException(key(number) + " is missing or has a wrong value");
-              }
-            });
+        .thenAccept(value -> {
+          if (value == null
+              || value.length != VALUE_BYTES
+              || ByteBuffer.wrap(value).getInt() != number) {
+            throw new IllegalStateException(key(number) + " is missing or has a wrong value");
+          }
+        });
   }
 
   CompletionStage<?> put() {

@@ -160,15 +160,13 @@ final class NatsCluster implements Cluster {
   @Override
   public CompletionStage<PublishAck> update(String key, UnaryOperator<byte[]> change) {
     return read(key)
-        .thenCompose(
-            old ->
-                writes.publishAsync(
-                    SUBJECTS + key,
-                    change.apply(old.getData()),
-                    PublishOptions.builder().expectedLastSubjectSequence(old.getSeq()).build()))
-        .exceptionallyCompose(
-            failure ->
-                isConflict(failure) ? update(key, change) : CompletableFuture.failedStage(failure));
+        .thenCompose(old ->
+            writes.publishAsync(
+                SUBJECTS + key,
+                change.apply(old.getData()),
+                PublishOptions.builder().expectedLastSubjectSequence(old.getSeq()).build()))
+        .exceptionallyCompose(failure ->
+            isConflict(failure) ? update(key, change) : CompletableFuture.failedStage(failure));
   }
 
   private static boolean isConflict(Throwable failure) {

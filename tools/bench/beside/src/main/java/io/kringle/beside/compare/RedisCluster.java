@@ -129,16 +129,14 @@ final class RedisCluster implements Cluster {
   public CompletionStage<?> update(String key, UnaryOperator<byte[]> change) {
     String[] keys = {key};
     return get(key)
-        .thenCompose(
-            old ->
-                replicated(
-                    writes.<Boolean>evalsha(
-                        script, ScriptOutputType.BOOLEAN, keys, old, change.apply(old))))
-        .thenCompose(
-            written ->
-                written
-                    ? CompletableFuture.completedFuture(null)
-                    : update(key, change).thenApply(done -> null));
+        .thenCompose(old ->
+            replicated(
+                writes.<Boolean>evalsha(
+                    script, ScriptOutputType.BOOLEAN, keys, old, change.apply(old))))
+        .thenCompose(written ->
+            written
+                ? CompletableFuture.completedFuture(null)
+                : update(key, change).thenApply(done -> null));
   }
 
   /** Delays the result of a write, which has been sent, until a later {@code WAIT} returns. */
@@ -162,15 +160,14 @@ final class RedisCluster implements Cluster {
       // that another thread has just queued, which errs in Redis's favour.
       writes
           .waitForReplication(1, 0)
-          .whenComplete(
-              (replicas, failure) -> {
-                if (failure == null) {
-                  covered.complete(null);
-                } else {
-                  covered.completeExceptionally(failure);
-                }
-                waitForBatch();
-              });
+          .whenComplete((replicas, failure) -> {
+            if (failure == null) {
+              covered.complete(null);
+            } else {
+              covered.completeExceptionally(failure);
+            }
+            waitForBatch();
+          });
     }
   }
 

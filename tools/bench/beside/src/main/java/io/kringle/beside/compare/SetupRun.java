@@ -128,20 +128,19 @@ final class SetupRun implements AutoCloseable {
   private void save(Map<Turns.Key, Figure> figures) throws IOException {
     List<Row> rows = new ArrayList<>();
     String date = LocalDate.now().toString();
-    figures.forEach(
-        (key, figure) -> {
-          if (options.workloads().contains(Workload.withId(key.workload()))) {
-            rows.add(
-                new Row(
-                    key.system(),
-                    key.workload(),
-                    key.metric(),
-                    figure,
-                    versions.get(key.system()),
-                    date,
-                    options.machine()));
-          }
-        });
+    figures.forEach((key, figure) -> {
+      if (options.workloads().contains(Workload.withId(key.workload()))) {
+        rows.add(
+            new Row(
+                key.system(),
+                key.workload(),
+                key.metric(),
+                figure,
+                versions.get(key.system()),
+                date,
+                options.machine()));
+      }
+    });
     ComparisonResults.read(options.csv()).with(rows).write(options.csv());
   }
 

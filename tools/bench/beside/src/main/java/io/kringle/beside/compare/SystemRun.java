@@ -199,12 +199,11 @@ final class SystemRun {
   private CompletionStage<?> list() {
     String prefix = "user/" + ThreadLocalRandom.current().nextInt(KEYS.size() / 10) + "/";
     return Load.onLoop(cluster.scan(prefix, prefix, 100))
-        .thenAccept(
-            values -> {
-              if (values.size() != 10) {
-                throw new IllegalStateException(prefix + " listed " + values.size() + " keys");
-              }
-            });
+        .thenAccept(values -> {
+          if (values.size() != 10) {
+            throw new IllegalStateException(prefix + " listed " + values.size() + " keys");
+          }
+        });
   }
 
   private YcsbWorkload ycsb(Workload name) throws Exception {
