@@ -7,7 +7,7 @@ const require = createRequire(new URL("../typescript/", import.meta.url));
 const [inFlight, keys, seconds, rounds, value, urls, token, ca, natsPort] = JSON.parse(readFileSync(0, "utf8"));
 
 const ring = connect();
-const pools = urls.map((url) => new (require("undici").Pool)(url, { connect: { ca: readFileSync(ca) } }));
+const pools = urls.map((url) => new (require("undici").Pool)(url, { connect: { ca: readFileSync(ca) }, allowH2: false }));
 const nats = await require("nats").connect({ servers: `127.0.0.1:${natsPort}` });
 const bucket = await nats.jetstream().views.kv("bench");
 let turn = 0;

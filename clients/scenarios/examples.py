@@ -43,13 +43,13 @@ def extract(folder):
 def check_types(files, python):
     python_files, typescript_files = ([file for file in files if file.suffix == each] for each in (".py", ".mts"))
     subprocess.run(["mypy", "--strict", "--python-executable", python, *python_files], check=True)
-    options = ["--ignoreConfig", "--strict", "--module", "nodenext", "--target", "es2022"]
-    types = ["--lib", "es2023,esnext.disposable", "--typeRoots", TOOLS / "@types", "--types", "node"]
+    options = ["--ignoreConfig", "--strict", "--module", "nodenext", "--target", "es2026", "--noEmit"]
+    types = ["--lib", "es2026,esnext.disposable", "--typeRoots", TOOLS / "@types", "--types", "node"]
     subprocess.run([TOOLS / ".bin/tsc", *options, *types, *typescript_files], check=True)
 
 
 def run(file, python):
-    command = [python, "-W", "error", file] if file.suffix == ".py" else ["node", file.with_suffix(".mjs")]
+    command = [python, "-W", "error", file] if file.suffix == ".py" else ["node", file]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as example:
         try:
             if caller := CALLERS.get(file.stem.partition("_")[0]):

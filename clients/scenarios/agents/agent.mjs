@@ -57,10 +57,7 @@ async function invoke({ on, call, arguments: given, options }) {
       LONG_OPTIONS.includes(option) && Number.isInteger(value) ? BigInt(value) : value,
     ]);
   const result = target[name](...given, ...(named.length ? [Object.fromEntries(named)] : []));
-  if (result?.[Symbol.toStringTag] !== "AsyncGenerator") return result;
-  const items = [];
-  for await (const each of result) items.push(each);
-  return items;
+  return result?.[Symbol.toStringTag] === "AsyncGenerator" ? Array.fromAsync(result) : result;
 }
 
 for await (const line of createInterface({ input: process.stdin })) {

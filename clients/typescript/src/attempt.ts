@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import type { Dispatcher } from "undici";
+import { type Dispatcher, errors } from "undici";
 import { ConfigurationError, type KringleError, OutcomeUnknownError, UnavailableError } from "./errors.js";
 import { errorOfProblem } from "./problems.js";
 import type { Request, Response } from "./request.js";
@@ -23,28 +23,29 @@ export interface Limits {
 }
 
 /** Sends a request once, and knows whether it may have arrived. Only an abort rejects its outcome. */
-export class Attempt implements Dispatcher.DispatchHandlers {
+export class Attempt implements Dispatcher.DispatchHandler {
   readonly outcome: Promise<Response | Failure>;
   readonly #request: Request;
   readonly #response: Response;
+  readonly #resolve: (outcome: Response | Failure) => void;
+  readonly #forget: (() => void) | undefined;
   readonly #chunks: Buffer[] = [];
   #size = 0;
   #isSuccess = false;
   #isOver = false;
   #timer: NodeJS.Timeout;
-  #abort: ((reason?: Error) => void) | undefined;
-  #resolve!: (outcome: Response | Failure) => void;
-  #forget: (() => void) | undefined;
+  /** Set just before the first byte is written. Until then, the request cannot have arrived. */
+  #controller: Dispatcher.DispatchController | undefined;
 
   constructor(request: Request, response: Response, limits: Limits) {
     this.#request = request;
     this.#response = response;
-    this.outcome = new Promise((resolve, reject) => {
-      this.#resolve = resolve;
-      this.#forget = onAbort(request.signal, () => (reject(request.signal?.reason), this.#timedOut()));
-    });
+    const { promise, resolve, reject } = Promise.withResolvers<Response | Failure>();
+    this.outcome = promise;
+    this.#resolve = resolve;
+    this.#forget = onAbort(request.signal, () => (reject(request.signal?.reason), this.#timedOut()));
     this.#timer = after(limits.connect, () => {
-      if (this.#abort) this.#timeOutAfter(limits.total - limits.connect);
+      if (this.#controller) this.#timeOutAfter(limits.total - limits.connect);
       else this.#timedOut();
     });
   }
@@ -61,52 +62,62 @@ export class Attempt implements Dispatcher.DispatchHandlers {
     this.#timeOutAfter(UPLOAD_STALL + size / COPY_BYTES_PER_MILLISECOND);
   }
 
-  onConnect(abort: (reason?: Error) => void): void {
-    this.#abort = abort;
-    if (this.#isOver) abort();
+  onRequestStart(controller: Dispatcher.DispatchController): void {
+    this.#controller = controller;
+    if (this.#isOver) this.#abort();
   }
 
-  onHeaders(status: number, headers: Buffer[], resume: () => void): boolean {
-    if (status < 200) return true;
+  onResponseStart(controller: Dispatcher.DispatchController, status: number): void {
+    if (status < 200) return;
     const response = this.#response;
     response.status = status;
-    response.rawHeaders = headers;
+    // Over HTTP/1.1, these are the bytes as they arrived.
+    response.rawHeaders = controller.rawHeaders as Buffer[];
     // Only a record, which has a version, can be a web page.
     this.#isSuccess = status < 300 && (response.mediaType !== "text/html" || /^\d+$/.test(response.tag));
     if (this.#isSuccess && this.#request.isStreamed) {
-      response.stream = new Readable({ read: resume, destroy: (error, done) => (this.#abort?.(), done(error)) });
+      response.stream = new Readable({
+        read: () => controller.resume(),
+        destroy: (error, done) => (this.#abort(), done(error)),
+      });
       this.#end(response);
     }
-    return true;
   }
 
-  onData(chunk: Buffer): boolean {
-    if (this.#response.stream) return this.#response.stream.push(chunk);
+  onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
+    const { stream } = this.#response;
+    if (stream) {
+      if (!stream.push(chunk)) controller.pause();
+      return;
+    }
     this.#chunks.push(chunk);
     this.#size += chunk.length;
     if (!this.#isSuccess && this.#size > MAX_ERROR_BYTES) {
-      this.onComplete();
-      this.#abort?.();
+      this.onResponseEnd();
+      this.#abort();
     }
-    return true;
   }
 
-  onComplete(): void {
+  onResponseEnd(): void {
     const response = this.#response;
     if (response.stream) return void response.stream.push(null);
     response.body = Buffer.concat(this.#chunks, this.#size);
     this.#end(this.#isSuccess ? response : rejection(response));
   }
 
-  onError(cause: NodeJS.ErrnoException): void {
+  onResponseError(_: Dispatcher.DispatchController, cause: NodeJS.ErrnoException): void {
     const { node, stream } = this.#response;
     if (stream) return void stream.push(null);
     const reason = cause.code === "ECONNREFUSED" ? "Connection refused" : cause.message || cause.code;
     const hint = "check that a node serves HTTP at this port and scheme";
-    const error = this.#abort
+    const error = this.#controller
       ? new OutcomeUnknownError(`the connection to ${node} broke (${reason}): ${hint}`)
       : (tlsError(node, cause) ?? cannotConnect(node, reason));
     this.#end({ error, isLost: true });
+  }
+
+  #abort(): void {
+    this.#controller?.abort(new errors.RequestAbortedError());
   }
 
   #timeOutAfter(time: number): void {
@@ -116,11 +127,11 @@ export class Attempt implements Dispatcher.DispatchHandlers {
 
   #timedOut(): void {
     const { node } = this.#response;
-    const error = this.#abort
+    const error = this.#controller
       ? new OutcomeUnknownError(`${node} did not answer in time`, "timeout")
       : cannotConnect(node, "timed out");
     this.#end({ error, isLost: true });
-    this.#abort?.();
+    this.#abort();
   }
 
   #end(outcome: Response | Failure): void {

@@ -30,7 +30,7 @@ export const json: Codec<any> = {
 export const text: Codec<string> = {
   contentType: "text/plain; charset=UTF-8",
   encode(value) {
-    if (typeof value !== "string" || !isWellFormed(value)) throw new TypeError("this handle takes Unicode text");
+    if (typeof value !== "string" || !value.isWellFormed()) throw new TypeError("this handle takes Unicode text");
     return Buffer.from(value);
   },
   decode(data) {
@@ -85,11 +85,6 @@ export function asContent(data: Buffer): Content {
 /** @internal */
 export function contentOf(content: Content): Buffer {
   return content.base64 === undefined ? Buffer.from(content.value ?? "") : Buffer.from(content.base64, "base64");
-}
-
-/** @internal Whether a string has no lone surrogate. */
-export function isWellFormed(value: string): boolean {
-  return !/\p{Surrogate}/u.test(value);
 }
 
 /** @internal */

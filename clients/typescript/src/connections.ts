@@ -39,7 +39,7 @@ export class Connections {
   }
 
   async close(): Promise<void> {
-    const pools = [...this.#replaced, ...[...this.#routes.values()].map((route) => route.pool)];
+    const pools = [...this.#replaced, ...this.#routes.values().map((route) => route.pool)];
     await Promise.all(pools.map((pool) => pool.destroy()));
   }
 
@@ -51,6 +51,8 @@ export class Connections {
     const url = new URL(node);
     const pool = new Pool(url.origin, {
       connect: { ca: authority },
+      // A proxy may offer HTTP/2, over which undici resends requests by itself and has no raw headers.
+      allowH2: false,
       keepAliveTimeout: KEEP_ALIVE,
       keepAliveMaxTimeout: KEEP_ALIVE,
       headersTimeout: 0,

@@ -1,6 +1,5 @@
 import { randomUUID } from "node:crypto";
 import type { Readable } from "node:stream";
-import { isWellFormed } from "./codec.js";
 import { ConfigurationError, InvalidError } from "./errors.js";
 import { parse } from "./json.js";
 import type { Options, SendOptions } from "./options.js";
@@ -112,7 +111,7 @@ export function message(path: string, body: Buffer, options: SendOptions): Reque
 
 /** Adds an idempotency key, so that the request takes effect once however often it is sent. */
 export function once(request: Request, key?: string): Request {
-  if (key !== undefined && (!key || key !== key.trim() || /\p{Control}/u.test(key) || !isWellFormed(key))) {
+  if (key !== undefined && (!key || key !== key.trim() || /\p{Control}/u.test(key) || !key.isWellFormed())) {
     throw new InvalidError("an idempotency key must be printable text without spaces at its ends");
   }
   request.headers["idempotency-key"] = key ? Buffer.from(key).toString("latin1") : randomUUID();
@@ -121,7 +120,7 @@ export function once(request: Request, key?: string): Request {
 }
 
 export function checkName(name: string): string {
-  if (typeof name !== "string" || !isWellFormed(name)) {
+  if (typeof name !== "string" || !name.isWellFormed()) {
     throw new InvalidError(`a name or key must be a valid Unicode string, was ${String(name).slice(0, 60)}`);
   }
   return name;

@@ -54,7 +54,7 @@ export class Settings {
     const file = statSync(path, { throwIfNoEntry: false })?.isDirectory() ? join(path, "client.profile") : path;
     const hint = "pass the folder 'client' that 'kringle init' writes, or a URL such as https://host:7070";
     const lines = read(file, hint).matchAll(/^\s*([\w-]+)\s*=(.*)$/gm);
-    const values = new Map([...lines].map(([, name, value]) => [name, value?.trim()]));
+    const values = new Map(lines.map(([, name, value]) => [name, value?.trim()]));
     const [nodes, tokenFile, ca] = ["node", "token-file", "ca"].map((name) => values.get(name));
     if (nodes === undefined) throw new ConfigurationError(`${file} is not a profile: ${hint}`);
     this.#tokenFile = tokenFile && resolve(dirname(file), tokenFile);

@@ -39,12 +39,6 @@ export function within(time: number, work: Promise<unknown> | undefined): Promis
   });
 }
 
-/** A promise with its resolve function. */
-export function deferred<T>(): { promise: Promise<T>; resolve: (value: T) => void } {
-  let resolve!: (value: T) => void;
-  return { promise: new Promise<T>((settle) => (resolve = settle)), resolve };
-}
-
 /** Hands out places in the order of the requests. */
 export class Semaphore {
   readonly #waiting = new Set<() => void>();

@@ -14,7 +14,7 @@ import { Nodes } from "./nodes.js";
 import type { Logger } from "./options.js";
 import { millis, read, type Request, Response } from "./request.js";
 import type { Settings } from "./settings.js";
-import { backoff, deferred, Semaphore, sleep, within } from "./timing.js";
+import { backoff, Semaphore, sleep, within } from "./timing.js";
 import { inject } from "./tracing.js";
 
 const MAX_IN_FLIGHT = 256;
@@ -34,7 +34,7 @@ export class Transport {
   readonly workers = new Set<{ close(grace?: number): Promise<void> }>();
   readonly resources = new Set<{ close(): Promise<void> }>();
   /** The first error that has ended a worker, or nothing once the client is closed. */
-  readonly outcome = deferred<KringleError | undefined>();
+  readonly outcome = Promise.withResolvers<KringleError | undefined>();
   readonly #connections: Connections;
   readonly #nodes: Nodes;
   readonly #slots = new Semaphore(MAX_IN_FLIGHT);

@@ -4,7 +4,7 @@ import { ClosedError, InvalidError, KringleError } from "./errors.js";
 import { type Event, type Opened, openStream, reopenStream } from "./events.js";
 import { read } from "./request.js";
 import { failure, type Result, Session } from "./session.js";
-import { deferred, Semaphore, sleep, within } from "./timing.js";
+import { Semaphore, sleep, within } from "./timing.js";
 import { continuing } from "./tracing.js";
 import type { Transport } from "./transport.js";
 
@@ -86,7 +86,7 @@ export class Worker implements AsyncDisposable {
   readonly #kind: Kind;
   readonly #running = new Set<Running>();
   readonly #reconnection = new AbortController();
-  readonly #ended = deferred<void>();
+  readonly #ended = Promise.withResolvers<void>();
   /** The open streams, each with the end of its reading. */
   readonly #receivers = new Map<Session, Promise<void>>();
   #closing: Promise<void> | undefined;
@@ -153,7 +153,7 @@ export class Worker implements AsyncDisposable {
   #phaseOut(session: Session): void {
     if (this.#closing) return;
     session.obsolete.abort();
-    const isBusy = [...this.#running].some((running) => running.session === session && running.hasBegun);
+    const isBusy = this.#running.values().some((running) => running.session === session && running.hasBegun);
     if (!(this.#kind.isGroup && (isBusy || session.hasUnsent))) void session.retire();
   }
 
