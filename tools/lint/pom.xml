@@ -221,7 +221,10 @@
           </annotationProcessorPaths>
         </configuration>
         <executions>
-          <!-- Of Error Prone, OperatorPrecedence is left out: everybody knows that && binds before ||. -->
+          <!--
+            Of Error Prone, two checks are left out. OperatorPrecedence: everybody knows that && binds before ||.
+            InlineFormatString: a long template reads better under a name.
+          -->
           <execution>
             <id>main-sources</id>
             <phase>compile</phase>
@@ -244,7 +247,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -Xep:OperatorPrecedence:OFF -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:AnnotatedPackages=io.kringle</arg>
+                <arg>-Xplugin:ErrorProne -Xep:OperatorPrecedence:OFF -Xep:InlineFormatString:OFF -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:AnnotatedPackages=io.kringle</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -269,7 +272,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:OperatorPrecedence:OFF -Xep:SameNameButDifferent:OFF -Xep:UnnecessaryLambda:OFF -Xep:NullAway:OFF</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:OperatorPrecedence:OFF -Xep:InlineFormatString:OFF -Xep:SameNameButDifferent:OFF -Xep:UnnecessaryLambda:OFF -Xep:NullAway:OFF</arg>
               </compilerArgs>
             </configuration>
           </execution>

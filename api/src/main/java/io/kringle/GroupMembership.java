@@ -13,6 +13,6 @@ public interface GroupMembership extends Registration {
   /** Leaves the group like {@link #leave}, but does not wait. A running call finishes normally. */
   @Override
   default void close() {
-    var unused = leave();
+    var _ = leave();
   }
 }

@@ -14,6 +14,6 @@ public interface StoreWatch extends Registration {
    */
   @Override
   default void close() {
-    var unused = cancel();
+    var _ = cancel();
   }
 }

@@ -21,6 +21,6 @@ public interface TopicSubscription extends Registration {
    */
   @Override
   default void close() {
-    var unused = cancel();
+    var _ = cancel();
   }
 }

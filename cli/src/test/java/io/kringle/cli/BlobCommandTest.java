@@ -193,7 +193,7 @@ final class BlobCommandTest {
               return node.blobs().put(version, BlobOptions.DEFAULT.name("model")).await().id();
             }
 
-            /** The second version appears between the list of blobs and the snapshots. */
+            // The second version appears between the list of blobs and the snapshots.
             @Override
             public void write(byte[] frame, int offset, int length) {
               if (frame[offset] == 'P' || (frame[offset] == 'C' && versions == 1)) {

@@ -41,7 +41,7 @@ class SimOverlayCommandTest {
 
   private static JsonNode lastLine(String output) throws JsonProcessingException {
     List<String> lines = output.lines().toList();
-    return CommandJson.MAPPER.readTree(lines.get(lines.size() - 1));
+    return CommandJson.MAPPER.readTree(lines.getLast());
   }
 
   @Test

@@ -29,7 +29,7 @@ class SimRepairCommandTest {
     out.getBuffer().setLength(0);
     assertThat(run(arguments)).as(err.toString()).isEqualTo(Exit.DONE);
     List<String> lines = out.toString().lines().toList();
-    return CommandJson.MAPPER.readTree(lines.get(lines.size() - 1));
+    return CommandJson.MAPPER.readTree(lines.getLast());
   }
 
   private static List<String> names(JsonNode report) {

@@ -33,7 +33,7 @@ final class WindowTest {
           window.submit(
               weight,
               release -> {
-                assertThat(waiting.remove(0)).isEqualTo(weight);
+                assertThat(waiting.removeFirst()).isEqualTo(weight);
                 running.add(new Running(weight, release));
               });
         } else {

@@ -62,7 +62,7 @@ class OneRingTest {
             assertThat(join(node.health()).problems()).isEmpty();
           }
         });
-    Kringle last = nodes.get(nodes.size() - 1);
+    Kringle last = nodes.getLast();
     assertThat(join(nodes.get(0).store().putIfAbsent("one ring", "yes")).written()).isTrue();
     assertThat(join(last.store().get("one ring")).text()).contains("yes");
   }

@@ -183,7 +183,7 @@ final class OrderlyStopTest {
         failures.add(failure.toString());
       }
       if (ring.isUp(at)) {
-        var unused = ring.node(at).clock().after(Duration.ofMillis(10), this::next);
+        var _ = ring.node(at).clock().after(Duration.ofMillis(10), this::next);
       }
     }
 

@@ -45,7 +45,7 @@ final class RollingRestartLatencyTest {
   private void write(SimulatedRing<Kringle> ring, Kringle client, Duration time) {
     for (long i = time.dividedBy(INTERVAL); i > 0; i--) {
       Duration begun = ring.now();
-      var unused =
+      var _ =
           client
               .store()
               .put("key " + puts++, "value")

@@ -257,7 +257,7 @@ public interface ArcStorage extends StorageReader {
   record StoredRecord(Id id, String key, Bytes record) {
     /** Returns the storage key of the last record of a non-empty chunk, to resume a scan. */
     public static RecordKey lastKey(List<StoredRecord> chunk) {
-      StoredRecord last = chunk.get(chunk.size() - 1);
+      StoredRecord last = chunk.getLast();
       return new RecordKey(last.id, last.key);
     }
   }

@@ -34,12 +34,12 @@ public record LedgerEpochs(List<Start> starts) {
 
   /** Returns the number of the latest epoch. */
   public int current() {
-    return starts.isEmpty() ? 0 : starts.get(starts.size() - 1).epoch();
+    return starts.isEmpty() ? 0 : starts.getLast().epoch();
   }
 
   /** Returns the number of the last item before the latest epoch; {@code otherwise} in epoch 0. */
   public long currentStartsAfter(long otherwise) {
-    return starts.isEmpty() ? otherwise : starts.get(starts.size() - 1).after();
+    return starts.isEmpty() ? otherwise : starts.getLast().after();
   }
 
   /**

@@ -165,7 +165,7 @@ public final class LeafSet {
   }
 
   private static Peer last(List<Peer> peers) {
-    return peers.get(peers.size() - 1);
+    return peers.getLast();
   }
 
   /** Adds a peer if it is near enough, replacing any peer with the same id. */

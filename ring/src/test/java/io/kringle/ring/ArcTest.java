@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * closest.
  */
 class ArcTest {
-  private static final int POINTS = 12;
+  static final int POINTS = 12;
 
   @Provide
   Arbitrary<Id> ids() {

@@ -40,8 +40,8 @@ class ForwardHookTest {
 
   private List<Node> path(Id to) {
     List<Node> path = new ArrayList<>(List.of(origin));
-    while (path.get(path.size() - 1).router.nextHop(to).isPresent()) {
-      Peer next = path.get(path.size() - 1).router.nextHop(to).get();
+    while (path.getLast().router.nextHop(to).isPresent()) {
+      Peer next = path.getLast().router.nextHop(to).get();
       path.add(ring.nodes.get(ring.peers.indexOf(next)));
     }
     return path;

@@ -45,7 +45,7 @@ public final class AddressPool {
   }
 
   private void waitInLine() {
-    var unused =
+    var _ =
         addresses
             .acquire(TTL, KringleLeases.FOREVER)
             .whenComplete((lease, failure) -> {

@@ -39,7 +39,7 @@ public final class TripBooking {
       if (trip.city().equals(soldOut)) {
         throw new NonRetryableException(trip.city() + " is sold out");
       }
-      return bookings.computeIfAbsent(key, unused -> trip.traveller() + "@" + trip.city());
+      return bookings.computeIfAbsent(key, _ -> trip.traveller() + "@" + trip.city());
     }
 
     /** Cancels the booking with this key, even if it has not arrived yet. */

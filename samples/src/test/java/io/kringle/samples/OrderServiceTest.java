@@ -160,7 +160,7 @@ class OrderServiceTest {
     try (SimulatedRing<OrderService> ring = start(2)) {
       KringleSaga<Request> sagas = ring.node(3).sagas().saga("order", Request.class);
       for (int i = 0; i < 10; i++) {
-        var unused = sagas.start("ann-" + i, new Request("ann-" + i, "kringle", 3));
+        var _ = sagas.start("ann-" + i, new Request("ann-" + i, "kringle", 3));
       }
       while (ring.service(0).stock().level("kringle").reserved().isEmpty()) {
         ring.run(Duration.ofMillis(1));

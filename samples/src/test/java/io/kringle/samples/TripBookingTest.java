@@ -31,7 +31,7 @@ class TripBookingTest {
               .mapToObj(i -> new Trip("traveller " + i, i % 3 == 0 ? "Rome" : "Oslo"))
               .toList();
       for (int i = 0; i < trips.size(); i++) {
-        var unused = ring.service(i % 2).start(trips.get(i).traveller(), trips.get(i));
+        var _ = ring.service(i % 2).start(trips.get(i).traveller(), trips.get(i));
         ring.run(Duration.ofMillis(20));
         if (i == 10) {
           ring.crash(3);

@@ -29,7 +29,7 @@ public final class BoundedOperations {
   public void submit(Supplier<? extends CompletableFuture<?>> operation) {
     acquire(1);
     rethrow();
-    var unused =
+    var _ =
         operation
             .get()
             .whenComplete((value, failure) -> {

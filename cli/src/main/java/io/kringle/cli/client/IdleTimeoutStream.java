@@ -24,7 +24,7 @@ final class IdleTimeoutStream extends FilterInputStream {
     CompletableFuture<Void> idle =
         new CompletableFuture<Void>()
             .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
-    var unused = idle.thenRun(this::closeQuietly);
+    var _ = idle.thenRun(this::closeQuietly);
     try {
       return super.read(bytes, offset, length);
     } finally {

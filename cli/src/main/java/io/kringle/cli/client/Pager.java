@@ -42,7 +42,7 @@ public final class Pager<P> {
   public static <T> Optional<String> afterLast(List<T> items, int minSize, Function<T, ?> key) {
     return items.size() < minSize
         ? Optional.empty()
-        : Optional.of(key.apply(items.get(items.size() - 1)).toString());
+        : Optional.of(key.apply(items.getLast()).toString());
   }
 
   /** Requests at most {@code total} items, and at most {@code perPage} of them at a time. */

@@ -148,7 +148,7 @@ final class Demo {
       updates.submit(() -> counter.increment(node));
     }
     updates.await();
-    long value = counter.read(nodes.get(nodes.size() - 1));
+    long value = counter.read(nodes.getLast());
     print(
         "  the counter has reached %d; %d updates conflicted and were retried",
         value, counter.conflicts());
@@ -302,7 +302,7 @@ final class Demo {
         "  %d nodes have all %d pieces after %.1f s",
         pushed.nodes(), blob.pieces(), (System.nanoTime() - start) / 1e9);
     DemoFailure.unless(pushed.nodes() == nodes.size(), "the push did not reach every node");
-    try (InputStream copy = new BlobClient(nodes.get(nodes.size() - 1)).open("model")) {
+    try (InputStream copy = new BlobClient(nodes.getLast()).open("model")) {
       DemoFailure.unless(Arrays.equals(copy.readAllBytes(), content), "the blob has changed");
     }
   }

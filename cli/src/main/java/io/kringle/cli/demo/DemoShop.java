@@ -63,8 +63,7 @@ final class DemoShop implements AutoCloseable {
     node.leases().tryAcquire("bookkeeper", LEASE_TTL).await();
     node.singletons().run("night-baker", 1, slot -> () -> {});
     node.topics().join("orders", "kitchen", message -> {}, GroupOptions.DEFAULT).await();
-    var unused =
-        clock.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = clock.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void startWorkers() {

@@ -107,7 +107,7 @@ public final class BulkLoader {
     for (List<LoadBatch.Row> rows = next(); !rows.isEmpty(); rows = next()) {
       List<LoadBatch.Row> batch = rows;
       NodeClient node = nodes.get(Math.floorMod(nextNode.getAndIncrement(), nodes.size()));
-      var unused =
+      var _ =
           new LoadBatch(node, target, initialBackoff, counts, progress)
               .send(batch, 1)
               .whenComplete((done, failure) -> completed(batch, failure));

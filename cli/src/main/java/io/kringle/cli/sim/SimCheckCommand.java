@@ -174,7 +174,7 @@ final class SimCheckCommand implements Callable<Integer> {
             reached.size()));
     if (!reached.isEmpty()) {
       lines.add("the last operation that fits a linearizable order:");
-      lines.add("  " + line(seed, reached.get(reached.size() - 1)));
+      lines.add("  " + line(seed, reached.getLast()));
     }
     lines.add("none of these operations can come next in a linearizable order:");
     left.stream().limit(MAX_SHOWN).forEach(next -> lines.add("  " + line(seed, next)));

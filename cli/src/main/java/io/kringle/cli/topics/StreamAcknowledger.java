@@ -44,7 +44,7 @@ final class StreamAcknowledger {
     isInFlight = true;
     String target = path;
     String upTo = printed;
-    var unused =
+    var _ =
         client
             .post(target + "/" + upTo)
             .flag("upto", true)

@@ -111,7 +111,7 @@ public final class CommandWorker {
   /** Works until the process is terminated, also across restarts of the node. */
   public int run(Supplier<NodeRequest> request) throws IOException, InterruptedException {
     // The watchdog needs a moment to start.
-    var unused = guard.watchdog();
+    var _ = guard.watchdog();
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "kringle-finish"));
     try {
       return ReconnectingStream.read(
@@ -154,7 +154,7 @@ public final class CommandWorker {
     try {
       if (streamEnded.getCount() > 0) {
         // If this request is lost, the first returned work has the same effect.
-        var unused = client.delete(resultsPath).exchangeAsync();
+        var _ = client.delete(resultsPath).exchangeAsync();
         System.err.println(
             "kringle: stopping; commands have " + DurationText.of(options.grace) + " to finish");
       }
@@ -205,7 +205,7 @@ public final class CommandWorker {
   /** Without these heartbeats, the node gives the work of a frozen process to others. */
   private void keepAlive(String path, CountDownLatch ended) {
     if (ended.getCount() > 0) {
-      var unused = client.put(path).exchangeAsync();
+      var _ = client.put(path).exchangeAsync();
       AFTER_A_SECOND.execute(() -> keepAlive(path, ended));
     }
   }
@@ -220,7 +220,7 @@ public final class CommandWorker {
     AtomicBoolean isInFlight = new AtomicBoolean();
     return () -> {
       if (!isInFlight.getAndSet(true)) {
-        var unused =
+        var _ =
             client
                 .post(resultPath + "/heartbeat")
                 .exchangeAsync()
@@ -281,7 +281,7 @@ public final class CommandWorker {
       return;
     }
 
-    var unused =
+    var _ =
         client
             .post(path)
             .body(body)

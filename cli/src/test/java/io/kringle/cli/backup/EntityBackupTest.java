@@ -145,7 +145,7 @@ final class EntityBackupTest {
 
   private void keepTransferring(Kringle node, List<String> keys) {
     Order order = new Transfer(false, keys.get(random.nextInt(keys.size())), random.nextInt(1_000));
-    var unused =
+    var _ =
         node.entities()
             .of(ACCOUNT)
             .ref(keys.get(random.nextInt(keys.size())))

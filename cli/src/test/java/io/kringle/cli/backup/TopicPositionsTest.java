@@ -90,7 +90,7 @@ final class TopicPositionsTest {
   /** Restores a backup whose first two arcs were copied after {@code early} of 18 messages. */
   private SimulatedRing<Kringle> restoreSkewed(int early) throws IOException {
     SimulatedRing<Kringle> original = ring();
-    var unused = new Consumers(original.node(1));
+    var _ = new Consumers(original.node(1));
     publish(original, 0, texts("old", early));
     SimulatedEndpoint endpoint = new SimulatedEndpoint(original);
     AtomicInteger sections = new AtomicInteger();

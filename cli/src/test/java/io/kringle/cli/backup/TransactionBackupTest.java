@@ -52,7 +52,7 @@ final class TransactionBackupTest {
     int from = random.nextInt(ACCOUNTS.size());
     int to = (from + 1 + random.nextInt(ACCOUNTS.size() - 1)) % ACCOUNTS.size();
     KringleStore store = node.store();
-    var unused =
+    var _ =
         store
             .commit(Map.of(), List.of(), List.of(ACCOUNTS.get(from), ACCOUNTS.get(to)))
             .thenCompose(read -> transfer(store, read.reads().get(0), read.reads().get(1)))
@@ -101,7 +101,7 @@ final class TransactionBackupTest {
             () -> ring.crash(1),
             () -> ring.restart(1),
             () -> {
-              var unused = ring.leave(2);
+              var _ = ring.leave(2);
             });
     List<List<Integer>> backups = new ArrayList<>();
 

@@ -78,7 +78,7 @@ final class BrokenTransferTest {
   @Test
   void aShortBodyLeavesTheOldFileAndNothingElse() throws IOException {
     Path target = Files.writeString(directory.resolve("model"), "old");
-    var unused = serve("HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nshort");
+    var _ = serve("HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nshort");
 
     assertThat(failureOf("get", "model", target.toString())).contains("of 10 bytes");
 
@@ -89,14 +89,14 @@ final class BrokenTransferTest {
   @Test
   void aPushFailsIfOneNodeFails() {
     String done = "event: done\ndata: {\"id\":\"a\",\"nodes\":3,\"failed\":1}\n\n";
-    var unused = serve("HTTP/1.1 200 OK\r\n\r\n" + done);
+    var _ = serve("HTTP/1.1 200 OK\r\n\r\n" + done);
 
     assertThat(failureOf("push", "model")).isEqualTo("1 of 3 nodes did not get the blob");
   }
 
   @Test
   void aPushFailsIfItsResultsAreCutOff() {
-    var unused = serve("HTTP/1.1 200 OK\r\n\r\n");
+    var _ = serve("HTTP/1.1 200 OK\r\n\r\n");
 
     assertThat(failureOf("push", "model")).contains("closed the connection");
   }

@@ -133,7 +133,7 @@ final class FeatureIncidents {
 
   static void taskFailsForGood(Incident incident) {
     KringleQueue<String> queue = queue(incident.start(3).node(0));
-    var unused = queue.work(task -> fail());
+    var _ = queue.work(task -> fail());
     queue.enqueue("job").await();
     incident.appears();
     queue.removeDead().await();
@@ -144,7 +144,7 @@ final class FeatureIncidents {
     KringleQueue<String> queue = queue(incident.start(3).node(0));
     queue.enqueue("job").await();
     incident.appears();
-    var unused = queue.work(task -> {});
+    var _ = queue.work(task -> {});
     incident.ends();
   }
 
@@ -154,7 +154,7 @@ final class FeatureIncidents {
     for (int losses = 0; losses <= LostWork.SUSPECT_AFTER; losses++) {
       Kringle worker = incident.client();
       AtomicBoolean hasBegun = new AtomicBoolean();
-      var unused =
+      var _ =
           queue(worker)
               .work(task -> {
                 hasBegun.set(true);
@@ -172,7 +172,7 @@ final class FeatureIncidents {
     incident.start(3);
     KringleQueue<String> queue = queue(incident.client());
     CompletableFuture<Optional<?>> result = new CompletableFuture<>();
-    var unused = queue.workAsync((task, context) -> result, 1);
+    var _ = queue.workAsync((task, context) -> result, 1);
     queue.enqueue("job", TaskOptions.DEFAULT.timeout("3s")).await();
     incident.appears();
     result.complete(Optional.empty());
@@ -181,7 +181,7 @@ final class FeatureIncidents {
 
   static void compensationFails(Incident incident) {
     Kringle node = incident.start(3).node(0);
-    var unused =
+    var _ =
         node.sagas()
             .define("trip", String.class)
             .step("flight", (input, saga) -> {})
@@ -208,7 +208,7 @@ final class FeatureIncidents {
     Grant other =
         new Grant("1", "app", Set.of(Role.WORK), List.of(), List.of("x"), Optional.empty());
     Kringle host = ring.joined(ring.addClient(other)).await();
-    var unused = host.services().service("shop").handle(request -> request);
+    var _ = host.services().service("shop").handle(request -> request);
     incident.appears();
     incident.simulation.setGrant(Id.ofHex(host.id()), Grant.OPEN);
     incident.ends();
@@ -216,7 +216,7 @@ final class FeatureIncidents {
 
   /** Registers an entity that runs an action when its timer fires, and starts that timer. */
   private static void startTimer(Kringle host, Runnable action) {
-    var unused =
+    var _ =
         host.entities()
             .register(
                 DurableEntity.of(

@@ -137,7 +137,7 @@ final class FindingsEndTest {
     try (Kringle node = Await.join(Kringle.builder().start())) {
       try {
         node.topics().onLoop().subscribe("block", message -> release.join()).await();
-        var unused = node.topics().publish("block", "now");
+        var _ = node.topics().publish("block", "now");
         Await.await().until(() -> node.health().await().toString().contains(finding.code()));
       } finally {
         release.complete(null);

@@ -72,7 +72,7 @@ public final class GatewayCallers {
     boolean hasStarted = false;
     try {
       CompletionStage<T> result = operation.get();
-      var unused = result.whenComplete((value, failure) -> end.run());
+      var _ = result.whenComplete((value, failure) -> end.run());
       hasStarted = true;
       return result;
     } finally {
@@ -127,6 +127,6 @@ public final class GatewayCallers {
   /** Returns the {@linkplain Grant#label label} of the token that is changing a resource. */
   public synchronized String tokenOf(String resource) {
     List<String> all = tokens.get(resource);
-    return all == null ? FairShare.ANONYMOUS : all.get(all.size() - 1);
+    return all == null ? FairShare.ANONYMOUS : all.getLast();
   }
 }

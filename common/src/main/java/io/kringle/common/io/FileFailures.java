@@ -73,17 +73,13 @@ public final class FileFailures {
 
   private static String explainRefusal(FileSystemException failure) {
     String file = failure.getFile();
-    if (failure instanceof NoSuchFileException) {
-      return "there is no file " + file;
-    } else if (failure instanceof AccessDeniedException) {
-      return "permission denied for " + file + "; " + accessAdvice();
-    } else if (failure instanceof FileAlreadyExistsException) {
-      return file + " already exists";
-    } else if (failure instanceof NotDirectoryException) {
-      return file + " is not a directory";
-    } else if (failure instanceof DirectoryNotEmptyException) {
-      return file + " is not empty";
-    }
-    return failure.getReason() == null ? "cannot use " + file : failure.getReason();
+    return switch (failure) {
+      case NoSuchFileException _ -> "there is no file " + file;
+      case AccessDeniedException _ -> "permission denied for " + file + "; " + accessAdvice();
+      case FileAlreadyExistsException _ -> file + " already exists";
+      case NotDirectoryException _ -> file + " is not a directory";
+      case DirectoryNotEmptyException _ -> file + " is not empty";
+      default -> failure.getReason() == null ? "cannot use " + file : failure.getReason();
+    };
   }
 }

@@ -19,7 +19,7 @@ public final class ListenFailures {
   public static String explain(Throwable failure) {
     List<Throwable> causes =
         Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
-    Throwable root = causes.get(causes.size() - 1);
+    Throwable root = causes.getLast();
     if (root instanceof UnknownHostException || root instanceof UnresolvedAddressException) {
       return ConnectionFailures.UNKNOWN_HOST;
     }

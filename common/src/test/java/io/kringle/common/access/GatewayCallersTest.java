@@ -14,7 +14,7 @@ final class GatewayCallersTest {
     callers.stackReplaced();
     assertThat(callers.isIdle()).isTrue();
 
-    var unused = callers.beginInStack("ann", "kv/a");
+    var _ = callers.beginInStack("ann", "kv/a");
     late.run();
     assertThat(callers.tokenOf("kv/a")).isEqualTo("ann");
   }

@@ -130,7 +130,7 @@ public final class KringleProxyManager extends AbstractProxyManager<String> {
     BucketRequest<T> call = new BucketRequest<>(request);
     try {
       CompletableFuture<CommandResult<T>> result = withTimeout(queues.submit(key, call));
-      var unused = result.whenComplete((value, failure) -> call.end());
+      var _ = result.whenComplete((value, failure) -> call.end());
       return result;
     } catch (KringleException overloaded) {
       return CompletableFuture.failedFuture(overloaded);
@@ -170,7 +170,7 @@ public final class KringleProxyManager extends AbstractProxyManager<String> {
           clock.after(
               Duration.ofNanos(nanos),
               () -> result.completeExceptionally(BucketExceptions.timeoutReached(nanos, nanos)));
-      var unused = result.whenComplete((value, failure) -> timer.close());
+      var _ = result.whenComplete((value, failure) -> timer.close());
     }
     return result;
   }

@@ -69,7 +69,7 @@ final class RequestQueues {
                     .onLoop()
                     .thenCompose(due -> run(key, due)));
     newest.put(key, next);
-    var unused = next.done().onLoop().whenComplete((done, failure) -> finish(key, next));
+    var _ = next.done().onLoop().whenComplete((done, failure) -> finish(key, next));
     return next.done().onLoop().thenApply(done -> call.result());
   }
 

@@ -88,7 +88,7 @@ public record GrpcSettings(
 
   private static void check(String setting, String text, Function<String, ?> parser) {
     try {
-      var unused = parser.apply(text);
+      var _ = parser.apply(text);
     } catch (IllegalArgumentException invalid) {
       throw new IllegalArgumentException(setting + ": " + invalid.getMessage(), invalid);
     }

@@ -95,7 +95,7 @@ class AccessCheckTest {
     return access
         .admit(
             RouteBuilder.put("test", "/v1/kv/{key...:KEY}", Role.WRITE, "")
-                .to((unused, key) -> new CompletableFuture<>()),
+                .to((_, key) -> new CompletableFuture<>()),
             request,
             admitted -> {
               events.add("answered");

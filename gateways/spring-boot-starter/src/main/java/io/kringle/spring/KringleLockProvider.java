@@ -55,7 +55,7 @@ public final class KringleLockProvider implements ExtensibleLockProvider {
       return hold(lock, owner, write);
     } catch (LockException unknown) {
       Instant now = ClockProvider.now();
-      var unused =
+      var _ =
           write.whenComplete((late, failure) -> free(lock, owner, now, lock.getLockAtMostUntil()));
       throw unknown;
     }
@@ -82,7 +82,7 @@ public final class KringleLockProvider implements ExtensibleLockProvider {
 
   /** Ends an owner's lock in the background, and retries until it has expired anyway. */
   private void free(LockConfiguration lock, byte[] owner, Instant earliest, Instant latest) {
-    var unused =
+    var _ =
         node.store()
             .get(key(lock))
             .thenCompose(entry ->

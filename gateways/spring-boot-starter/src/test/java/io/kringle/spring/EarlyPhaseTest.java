@@ -125,7 +125,7 @@ final class EarlyPhaseTest {
 
   @Test
   void everyBeanOfTheStarterThatHoldsTheNodeIsTested() {
-    try (ConfigurableApplicationContext context = run(unused -> {})) {
+    try (ConfigurableApplicationContext context = run(_ -> {})) {
       assertThat(context.getBeanFactory().getDependentBeans("kringle"))
           .isNotEmpty()
           .isSubsetOf(USES.keySet());

@@ -168,7 +168,7 @@ final class TransactionalCachingTest {
   /** Returns a step that completes the method's future with 99 on another thread. */
   private static Runnable call(UnaryOperator<CompletableFuture<Integer>> method) {
     CompletableFuture<Integer> result = new CompletableFuture<>();
-    var unused = method.apply(result);
+    var _ = method.apply(result);
     return () -> CompletableFuture.runAsync(() -> result.complete(99)).join();
   }
 

@@ -33,7 +33,7 @@ class TokenCacheTest {
   }
 
   private void ask() {
-    var unused = tokens.find("1");
+    var _ = tokens.find("1");
   }
 
   @Test

@@ -120,7 +120,7 @@ final class HandlerContractTest {
       List<String> jobs =
           IntStream.range(0, 3 * WorkKind.CONCURRENCY).mapToObj(i -> "job" + i).toList();
       jobs.forEach(job -> {
-        var unused = kind.submit(stage.caller(), job, ONCE);
+        var _ = kind.submit(stage.caller(), job, ONCE);
       });
       stage.await(hasBegun::get);
       stage.start(kind, ONCE, this::succeed);
@@ -144,7 +144,7 @@ final class HandlerContractTest {
             stuck.add(job);
             return Action.HANG;
           });
-      var unused = kind.submit(stage.caller(), "first", SHORT);
+      var _ = kind.submit(stage.caller(), "first", SHORT);
       stage.await(() -> !stuck.isEmpty());
       stage.start(kind, SHORT, this::succeed);
 
@@ -238,7 +238,7 @@ final class HandlerContractTest {
       CompletableFuture<?> result = kind.submit(stage.caller(), last, LONG).toCompletableFuture();
       stage.await(() -> result.isDone() && handled.contains(last));
       if (kind.isStored()) {
-        var unused = kind.submit(stage.caller(), retried, LONG);
+        var _ = kind.submit(stage.caller(), retried, LONG);
         stage.await(() -> Collections.frequency(handled, retried) >= 3);
       }
 

@@ -121,7 +121,7 @@ final class HttpProgram implements Stage.App {
   }
 
   private void send(String method, String rest, String body) {
-    var unused =
+    var _ =
         CLIENT.sendAsync(
             at(other, answers.join() + rest).method(method, BodyPublishers.ofString(body)).build(),
             BodyHandlers.discarding());

@@ -55,7 +55,7 @@ final class SimulatedStage implements Stage {
 
       @Override
       public void stop() {
-        var unused = ring.stop(index);
+        var _ = ring.stop(index);
       }
 
       @Override

@@ -44,7 +44,7 @@ enum WorkKind {
 
     @Override
     void cancel(Kringle node, CompletableFuture<?> submitted) {
-      var unused = submitted.thenAccept(task -> queue(node).cancel(((EnqueuedTask) task).id()));
+      var _ = submitted.thenAccept(task -> queue(node).cancel(((EnqueuedTask) task).id()));
     }
   },
   MESSAGE {
@@ -56,7 +56,7 @@ enum WorkKind {
               .parallelism(CONCURRENCY)
               .ackTimeout(limits.timeout())
               .maxAttempts(limits.attempts());
-      var unused =
+      var _ =
           node.topics()
               .join(
                   NAME,
@@ -75,7 +75,7 @@ enum WorkKind {
     void register(Kringle node, Limits limits, Consumer<String> handler, Runnable onCancel) {
       service(node)
           .handle((job, call) -> {
-            var unused = call.cancelled().thenRun(onCancel);
+            var _ = call.cancelled().thenRun(onCancel);
             handler.accept(job);
             return job;
           });

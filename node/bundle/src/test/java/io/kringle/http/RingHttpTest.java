@@ -188,7 +188,7 @@ final class RingHttpTest extends GatewayFixture {
     CountDownLatch held = new CountDownLatch(1);
     while (held.getCount() > 0) {
       CountDownLatch called = new CountDownLatch(1);
-      var unused =
+      var _ =
           node.store()
               .get("any")
               .onLoop()

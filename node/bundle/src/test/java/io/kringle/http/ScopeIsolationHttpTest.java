@@ -117,7 +117,8 @@ final class ScopeIsolationHttpTest {
     List<HttpMethod> order = List.of(HttpMethod.GET, HttpMethod.PUT, HttpMethod.POST);
     return RouteTable.ROUTES.stream()
         .sorted(
-            Comparator.comparing((Route route) -> Math.floorMod(order.indexOf(route.method()), 4))
+            Comparator.comparingInt(
+                    (Route route) -> Math.floorMod(order.indexOf(route.method()), 4))
                 .thenComparing(Route::isStream))
         .toList();
   }
@@ -246,7 +247,7 @@ final class ScopeIsolationHttpTest {
                 .flatMap(response -> cursor(json(response)))
                 .map(cursor -> with(target, "after", cursor));
       }
-      return pages;
+      return List.copyOf(pages);
     }
 
     /** A listing without the field {@code next} continues after its last id. */

@@ -167,7 +167,7 @@ final class ClockSkewTest {
   void aPassingJumpOfMostClocksIsNamedAndHasNoEffect(int nodes, Duration jump, boolean restarts) {
     List<String> runs = new CopyOnWriteArrayList<>();
     KringleQueue<String> queue = ring.node(2).tasks().queue("jobs", String.class);
-    var unused = queue.work(runs::add);
+    var _ = queue.work(runs::add);
     TaskOptions soon = TaskOptions.DEFAULT.at(start.plus(Duration.ofMinutes(3)));
     queue.enqueue("plain", soon).await();
     queue.enqueue("expiring", soon.expireAfter(Duration.ofHours(1))).await();
@@ -194,7 +194,7 @@ final class ClockSkewTest {
   void aJumpOfAnyOneClockRunsNoTaskEarlyAndSkipsNone() {
     List<String> runs = new CopyOnWriteArrayList<>();
     KringleQueue<String> queue = ring.node(0).tasks().queue("jobs", String.class);
-    var unused = queue.work(runs::add);
+    var _ = queue.work(runs::add);
     Instant tomorrow = ring.node(0).clock().now().plus(Duration.ofDays(1));
     queue.enqueue("tomorrow", TaskOptions.DEFAULT.at(tomorrow)).await();
     queue.schedules().put("tick", Schedule.cron("* * * * *", "UTC"), "tick").await();

@@ -144,7 +144,7 @@ final class RingIdentityTest {
 
     ((LiveNode) node)
         .supervisor.restart(() -> {
-          var unused =
+          var _ =
               node.leases()
                   .acquire("a", TTL, Await.LIMIT)
                   .thenRun(() -> validAtFounding.add(lease.isValid()));

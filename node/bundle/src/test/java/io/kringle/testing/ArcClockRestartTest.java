@@ -39,7 +39,7 @@ final class ArcClockRestartTest {
   }
 
   /** The way of restarting, and the most time that each restart may lose. */
-  private enum Restart {
+  enum Restart {
     STOP_ONE(1, true, false, Duration.ofMillis(100)),
     CRASH_ONE(1, false, false, Duration.ofSeconds(5)),
     CRASH_THREE(3, false, false, Duration.ofSeconds(5)),

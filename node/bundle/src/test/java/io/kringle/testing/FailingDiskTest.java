@@ -51,7 +51,7 @@ class FailingDiskTest {
     for (int tick = 0; tick < 4 * seconds; tick++) {
       while (calls - acknowledged.size() - failures.size() < concurrency) {
         String key = "key" + calls++;
-        var unused =
+        var _ =
             client
                 .store()
                 .put(key, key)

@@ -127,18 +127,16 @@ final class LaneOperations {
 
   /** Returns the number of payload bytes in a message, or in a part of it. */
   static long payloadBytes(Object part) {
-    if (part instanceof Bytes bytes) {
-      return bytes.size();
-    } else if (part instanceof Optional<?> optional) {
-      return optional.map(LaneOperations::payloadBytes).orElse(0L);
-    } else if (part instanceof Collection<?> all) {
-      return all.stream().mapToLong(LaneOperations::payloadBytes).sum();
-    } else if (part instanceof Record) {
-      return ACCESSORS.computeIfAbsent(part.getClass(), LaneOperations::accessors).stream()
-          .mapToLong(each -> payloadBytes(ReflectionSupport.invokeMethod(each, part)))
-          .sum();
-    }
-    return 0;
+    return switch (part) {
+      case Bytes bytes -> bytes.size();
+      case Optional<?> optional -> optional.map(LaneOperations::payloadBytes).orElse(0L);
+      case Collection<?> all -> all.stream().mapToLong(LaneOperations::payloadBytes).sum();
+      case Record _ ->
+          ACCESSORS.computeIfAbsent(part.getClass(), LaneOperations::accessors).stream()
+              .mapToLong(each -> payloadBytes(ReflectionSupport.invokeMethod(each, part)))
+              .sum();
+      default -> 0;
+    };
   }
 
   private static List<Method> accessors(Class<?> record) {

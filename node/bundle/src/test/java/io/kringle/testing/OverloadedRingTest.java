@@ -322,7 +322,7 @@ class OverloadedRingTest {
                       begun.add(name);
                       return Update.set(name);
                     });
-    var unused = update.apply("first");
+    var _ = update.apply("first");
     KringleFuture<?> cancelled = update.apply("cancelled");
     KringleFuture<?> last = update.apply("last");
     ring.run(Duration.ofMillis(1));

@@ -19,7 +19,7 @@ final class SimulatedMoveTest {
       node.store().put("key", "value").await();
       ring.run(Duration.ofSeconds(30));
       AtomicInteger fired = new AtomicInteger();
-      var unused = node.clock().after(LIMIT, fired::incrementAndGet);
+      var _ = node.clock().after(LIMIT, fired::incrementAndGet);
       String target = "7".repeat(40);
 
       node.feature(MoveService.class).start(node.id(), target, LIMIT).await();

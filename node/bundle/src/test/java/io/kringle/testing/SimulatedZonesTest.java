@@ -104,7 +104,7 @@ final class SimulatedZonesTest {
     return IntStream.range(2, ring.size())
         .boxed()
         .max(
-            Comparator.comparing(
+            Comparator.comparingInt(
                 node -> Math.min(distance.applyAsInt(node, one), distance.applyAsInt(node, other))))
         .orElseThrow();
   }

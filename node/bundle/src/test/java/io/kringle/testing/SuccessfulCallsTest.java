@@ -37,7 +37,7 @@ class SuccessfulCallsTest {
       recording.enable("jdk.JavaExceptionThrow").withStackTrace();
       recording.start();
       LaneOperations.ALL.values().forEach(call -> ring.get(call.apply(client, 1), LIMIT));
-      var unused = new IllegalStateException("proves that the recording works");
+      var _ = new IllegalStateException("proves that the recording works");
       recording.dump(file);
     }
 

@@ -181,7 +181,7 @@ final class RecordShape implements RecordSerializer {
       count = MethodHandles.insertArguments(count, 1, UnknownFields.NONE);
       steps.add(base, MethodHandles.dropArguments(count, 1, type));
     }
-    MethodHandle sequence = steps.get(steps.size() - 1);
+    MethodHandle sequence = steps.getLast();
     for (int i = steps.size() - 2; i >= 0; i--) {
       sequence = MethodHandles.foldArguments(sequence, steps.get(i));
     }

@@ -135,7 +135,7 @@ public final class KringleActors<T> {
   private <A> ActorRef<StatusReply<A>> replyTo(CompletableFuture<A> response, Duration timeout) {
     ActorSystem<Void> system = context.getSystem();
     CompletableFuture<ActorRef<StatusReply<A>>> recipient = new CompletableFuture<>();
-    var unused =
+    var _ =
         AskPattern.<Boolean, A>askWithStatus(
                 system.ignoreRef(), recipient::complete, timeout, system.scheduler())
             .handle((value, failure) ->

@@ -74,6 +74,6 @@ final class ArcBacklog implements ChangeListeners.Backlog<Optional<Arc>, ArcChan
     if (!outer.to().equals(inner.to())) {
       sides.add(range(new Arc(inner.to(), outer.to())));
     }
-    return sides;
+    return List.copyOf(sides);
   }
 }

@@ -128,14 +128,12 @@ final class ClientGate {
 
   /** Returns the encoded message that a message carries. */
   private static Optional<Bytes> body(Message message) {
-    if (message instanceof Hop hop) {
-      return Optional.of(hop.body());
-    } else if (message instanceof Reply reply) {
-      return Optional.of(reply.body());
-    } else if (message instanceof CollectionRequest request) {
-      return Optional.of(request.request());
-    }
-    return Optional.empty();
+    return switch (message) {
+      case Hop hop -> Optional.of(hop.body());
+      case Reply reply -> Optional.of(reply.body());
+      case CollectionRequest request -> Optional.of(request.request());
+      default -> Optional.empty();
+    };
   }
 
   private static String brief(String text) {

@@ -69,7 +69,7 @@ final class FeatureRuntimes {
       started.put(feature, runtime);
       if (isDraining) {
         // It has no work yet, so there is nothing to wait for.
-        var unused = runtime.drain();
+        var _ = runtime.drain();
       }
       if (isClosed) {
         runtime.close();

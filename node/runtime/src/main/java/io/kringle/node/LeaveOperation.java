@@ -123,7 +123,7 @@ final class LeaveOperation {
   private void left() {
     attempt = attempt.now(LeaveProgress.State.LEFT, "");
     attempt.drained().complete(null);
-    var unused = platform.loopClock().after(LINGER, end);
+    var _ = platform.loopClock().after(LINGER, end);
   }
 
   private void stays(KringleException why) {

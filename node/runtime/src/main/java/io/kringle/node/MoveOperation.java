@@ -115,7 +115,7 @@ final class MoveOperation {
   }
 
   private void stay(String reason) {
-    var unused =
+    var _ =
         calls.probe(stack -> {
           if (state == State.LEAVING) {
             failure = reason;
@@ -239,7 +239,7 @@ final class MoveOperation {
 
   private CompletionStage<Void> after(Duration delay) {
     CompletableFuture<Void> due = new CompletableFuture<>();
-    var unused = platform.loopClock().after(delay, () -> due.complete(null));
+    var _ = platform.loopClock().after(delay, () -> due.complete(null));
     return due;
   }
 

@@ -280,19 +280,19 @@ public final class NodeStack implements Inbound, ProtocolStack {
 
   private void dispatch(Peer from, Message message) {
     unreachable.heard(from);
-    if (message instanceof RoutingMessage routed) {
-      router.received(from, routed);
-    } else if (message instanceof ReplicationMessage replicated) {
-      part.received(from, replicated);
-    } else if (message instanceof RingMessage maintained) {
-      if (!members().intercept(from, maintained)) {
-        ring.received(from, maintained);
+    switch (message) {
+      case RoutingMessage routed -> router.received(from, routed);
+      case ReplicationMessage replicated -> part.received(from, replicated);
+      case RingMessage maintained -> {
+        if (!members().intercept(from, maintained)) {
+          ring.received(from, maintained);
+        }
       }
-    } else if (message instanceof NatMessage signal) {
-      nat.received(from, signal);
-    } else {
-      layers.startOwnerOf(message.getClass());
-      layers.all().forEach(layer -> deliver(layer, from, message));
+      case NatMessage signal -> nat.received(from, signal);
+      default -> {
+        layers.startOwnerOf(message.getClass());
+        layers.all().forEach(layer -> deliver(layer, from, message));
+      }
     }
   }
 

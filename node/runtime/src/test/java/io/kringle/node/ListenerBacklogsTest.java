@@ -44,7 +44,7 @@ class ListenerBacklogsTest {
             .flatMap(Optional::stream)
             .flatMap(arc -> Stream.of(arc.from(), arc.to()))
             .forEach(id -> assertMerged(id, arcs, changes));
-        reported = arcs.get(arcs.size() - 1);
+        reported = arcs.getLast();
       }
     }
   }
@@ -56,7 +56,7 @@ class ListenerBacklogsTest {
     if (owned.contains(false) && owned.get(0)) {
       expected.add("lost");
     }
-    if (owned.contains(false) && owned.get(owned.size() - 1)) {
+    if (owned.contains(false) && owned.getLast()) {
       expected.add("gained");
     }
     String hex = id.toString();

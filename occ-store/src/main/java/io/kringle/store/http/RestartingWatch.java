@@ -73,6 +73,6 @@ final class RestartingWatch {
 
   void close() {
     isClosed = true;
-    var unused = current.thenAccept(StoreWatch::close);
+    var _ = current.thenAccept(StoreWatch::close);
   }
 }

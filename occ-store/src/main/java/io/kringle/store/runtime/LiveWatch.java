@@ -105,7 +105,7 @@ final class LiveWatch implements StoreWatch {
   }
 
   void reopen() {
-    var unused =
+    var _ =
         calls
             .<Watch>ask((stack, done) -> {
               Watch known = current;
@@ -128,7 +128,7 @@ final class LiveWatch implements StoreWatch {
   private void opened(Watch watch) {
     current = watch;
     if (closed) {
-      var unused = cancel();
+      var _ = cancel();
     }
   }
 
@@ -136,7 +136,7 @@ final class LiveWatch implements StoreWatch {
   private void deliver(
       ProtocolStack stack, List<StoreChange> changes, String position, Runnable taken) {
     delivered = delivered.thenComposeAsync(before -> take(changes, position), lane);
-    var unused = delivered.whenComplete((done, thrown) -> calls.enter(stack, taken));
+    var _ = delivered.whenComplete((done, thrown) -> calls.enter(stack, taken));
   }
 
   // Justification for the broad catch: a failure of the application must not end the node.

@@ -69,7 +69,7 @@ final class PrefixDeletion {
     if (isCancelled) {
       cancel();
     }
-    var unused =
+    var _ =
         listing
             .onLoop()
             .thenCompose(page ->

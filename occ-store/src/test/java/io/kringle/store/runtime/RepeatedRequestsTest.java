@@ -60,8 +60,8 @@ final class RepeatedRequestsTest {
       }
       do {
         copies.add(send.apply(i + 2));
-        ring.await(copies.get(copies.size() - 1)::isDone, LIMIT);
-      } while (copies.get(copies.size() - 1).isCompletedExceptionally());
+        ring.await(copies.getLast()::isDone, LIMIT);
+      } while (copies.getLast().isCompletedExceptionally());
 
       List<T> known =
           copies.stream()

@@ -78,7 +78,7 @@ final class SimulatedWatchTest {
                   list -> {
                     list.forEach(this::hear);
                     takings.add(new CompletableFuture<>());
-                    return takings.get(takings.size() - 1);
+                    return takings.getLast();
                   }),
           SOON);
       ring.run(SOON);

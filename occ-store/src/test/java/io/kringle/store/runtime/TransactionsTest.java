@@ -302,7 +302,7 @@ final class TransactionsTest {
 
   private static void repeat(Supplier<KringleFuture<?>> call, AtomicBoolean isOver) {
     if (!isOver.get()) {
-      var unused = call.get().thenRun(() -> repeat(call, isOver));
+      var _ = call.get().thenRun(() -> repeat(call, isOver));
     }
   }
 

@@ -55,7 +55,7 @@ final class AnycastAcceptor implements TopicHandler {
                   request.context().settings().maxValueBytes(),
                   () -> dispatcher.retire(worker));
           // Only then, because the replies of a retired client must still reach their senders.
-          var unused = worker.ended().thenRun(unsubscribe);
+          var _ = worker.ended().thenRun(unsubscribe);
           var unusedFailure = failed.thenAccept(reason -> session.retire(EndedJson.of(reason)));
           return session;
         });

@@ -216,7 +216,7 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
     }
     if (oldest != null) {
       long before = unacknowledged.acknowledgements();
-      var unused =
+      var _ =
           oldest
               .copy()
               .orTimeout(options.join().ackTimeout().toMillis(), TimeUnit.MILLISECONDS)

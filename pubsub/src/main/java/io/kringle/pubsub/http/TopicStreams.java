@@ -69,7 +69,7 @@ final class TopicStreams {
             subscriber.events().end();
           } else {
             // The stream itself ends only once the client has read what is queued.
-            var unused = subscriber.left().thenRun(stream.cancel());
+            var _ = subscriber.left().thenRun(stream.cancel());
           }
         })
         .thenApply(stream -> {

@@ -287,7 +287,7 @@ final class ConsumerLeader implements ServiceState {
       batch.remove(SubscriptionTombstone.KEY);
     }
     if (!batch.isEmpty()) {
-      var unused = context.items().change(batch);
+      var _ = context.items().change(batch);
     }
   }
 

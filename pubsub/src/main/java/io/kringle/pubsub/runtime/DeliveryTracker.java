@@ -93,7 +93,7 @@ final class DeliveryTracker {
     if (delivery == null) {
       done.run();
     } else {
-      var unused = delivery.whenComplete((ok, bad) -> done.run());
+      var _ = delivery.whenComplete((ok, bad) -> done.run());
     }
   }
 }

@@ -110,7 +110,7 @@ abstract class LiveConsumer {
   private void connected(Connection connection) {
     current = connection;
     if (closed) {
-      var unused = disconnect();
+      var _ = disconnect();
     }
   }
 

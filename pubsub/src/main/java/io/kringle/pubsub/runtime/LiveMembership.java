@@ -85,7 +85,7 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
     }
     CompletableFuture<Void> over = new CompletableFuture<>();
     after(STOP_TIMEOUT, () -> over.complete(null));
-    var unused = disconnect().onLoop().whenComplete((left, failure) -> over.complete(null));
+    var _ = disconnect().onLoop().whenComplete((left, failure) -> over.complete(null));
     return over;
   }
 

@@ -115,7 +115,7 @@ record TopicPublisher(KringleTopics topics, String topic, SubscribeOptions optio
 
     /** Cancels the subscription, as soon as it exists. */
     private void release() {
-      var unused = opened.thenCompose(TopicSubscription::cancel);
+      var _ = opened.thenCompose(TopicSubscription::cancel);
     }
 
     private void fail(Throwable reason, boolean isNow) {

@@ -248,7 +248,7 @@ class AnycastTest {
     parent.topics.received(client, new Adopt(new JoinTree(TOPIC, client, 1, false), 0));
     ProbeRequest probe = new ProbeRequest(TOPIC);
     for (int i = 0; i < RouterConfig.DEFAULT.maxInFlight(); i++) {
-      parent.router.ask(client, probe, AskOptions.DEFAULT, unused -> {});
+      parent.router.ask(client, probe, AskOptions.DEFAULT, _ -> {});
     }
     Offer offer = new Offer(TOPIC, new MessageId(sender.peer.id(), 1, 1), 0, 1, 1_000, Bytes.EMPTY);
     Outcome<Message> outcome = new Outcome<>();

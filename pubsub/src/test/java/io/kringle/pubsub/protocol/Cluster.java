@@ -329,16 +329,12 @@ public final class Cluster {
 
     @Override
     public void received(Peer from, Message message) {
-      if (message instanceof RoutingMessage routing) {
-        router.received(from, routing);
-      } else if (message instanceof RingMessage forRing) {
-        ((Ring) ring).received(from, forRing);
-      } else if (message instanceof RingWideMessage ringWide) {
-        broadcasts.received(from, ringWide);
-      } else if (message instanceof GroupMessage.Handled handled) {
-        topics.handled(from, handled);
-      } else {
-        topics.received(from, (TreeMessage) message);
+      switch (message) {
+        case RoutingMessage routing -> router.received(from, routing);
+        case RingMessage forRing -> ((Ring) ring).received(from, forRing);
+        case RingWideMessage ringWide -> broadcasts.received(from, ringWide);
+        case GroupMessage.Handled handled -> topics.handled(from, handled);
+        default -> topics.received(from, (TreeMessage) message);
       }
       check();
     }

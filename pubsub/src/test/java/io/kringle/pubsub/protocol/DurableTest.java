@@ -337,7 +337,7 @@ class DurableTest {
         } else if (random.nextInt(4) == 0 && live.size() > 5) {
           cluster.simulation.kill(some.peer.id());
         } else if (random.nextInt(3) == 0) {
-          acceptors.get(acceptors.size() - 1).holding();
+          acceptors.getLast().holding();
         }
         for (int i = random.nextInt(20); i > 0; i--) {
           cluster.live().get(0).publish(TOPIC, "text");
@@ -354,7 +354,7 @@ class DurableTest {
       acceptors.forEach(acceptor -> all.addAll(acceptor.sequences));
       assertThat(all).as(cluster.toString()).hasSize((int) (long) all.last());
       assertThat(all.last()).isGreaterThan(published / 2);
-      assertThat(acceptors.get(acceptors.size() - 1).ends).isEmpty();
+      assertThat(acceptors.getLast().ends).isEmpty();
     }
   }
 }

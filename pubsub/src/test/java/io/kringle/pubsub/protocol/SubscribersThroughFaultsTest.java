@@ -56,16 +56,16 @@ class SubscribersThroughFaultsTest {
   }
 
   private static void fault(Cluster cluster, int round, SplittableRandom random) {
-    if (round == 20) {
-      cluster.simulation.kill(cluster.rootOf(TOPIC).peer.id());
-    } else if (round == 30) {
-      List<Id> ids = cluster.live().stream().map(node -> node.peer.id()).toList();
-      int cut = 1 + random.nextInt(ids.size() - 1);
-      cluster.simulation.network().partition(ids.subList(0, cut), ids.subList(cut, ids.size()));
-    } else if (round == 40) {
-      cluster.simulation.network().heal();
-    } else if (round == 45) {
-      cluster.addReal();
+    switch (round) {
+      case 20 -> cluster.simulation.kill(cluster.rootOf(TOPIC).peer.id());
+      case 30 -> {
+        List<Id> ids = cluster.live().stream().map(node -> node.peer.id()).toList();
+        int cut = 1 + random.nextInt(ids.size() - 1);
+        cluster.simulation.network().partition(ids.subList(0, cut), ids.subList(cut, ids.size()));
+      }
+      case 40 -> cluster.simulation.network().heal();
+      case 45 -> cluster.addReal();
+      default -> {}
     }
   }
 

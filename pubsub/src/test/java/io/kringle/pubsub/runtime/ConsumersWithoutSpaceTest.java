@@ -53,7 +53,7 @@ final class ConsumersWithoutSpaceTest {
   void aSubscriberThatResumesAfterAnInternalRestartWaitsForSpace() {
     ring.get(topics.subscribe("news", handler, DURABLE), MINUTE);
     ring.fullDisk(0, true);
-    var unused = topics.publish("other", "a write that the disk fails");
+    var _ = topics.publish("other", "a write that the disk fails");
     ring.run(Duration.ofSeconds(1));
     setSpace(SpaceLevel.FULL);
     ring.fullDisk(0, false);

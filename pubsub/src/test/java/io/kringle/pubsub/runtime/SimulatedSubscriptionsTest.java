@@ -116,7 +116,7 @@ final class SimulatedSubscriptionsTest {
     try (SimulatedRing<Kringle> ring = ring()) {
       SubscribeOptions options =
           SubscribeOptions.DEFAULT.whenSlow(WhenSlow.DROP_OLDEST).buffer(5, 1_000);
-      var unused = subscribe(ring, options);
+      var _ = subscribe(ring, options);
       publish(ring, 30);
       slow.ready();
       ring.run(SOON);
@@ -133,7 +133,7 @@ final class SimulatedSubscriptionsTest {
         List<Long> before = new ArrayList<>();
         SubscribeOptions options = SubscribeOptions.DEFAULT.durable("mine");
         TopicHandler first = message -> before.add(message.sequence());
-        var unused = ring.get(ring.node(3).topics().subscribe(TOPIC, first, options), SOON);
+        var _ = ring.get(ring.node(3).topics().subscribe(TOPIC, first, options), SOON);
         publish(ring, 20);
         ring.run(SOON);
         publish(ring, 3);
@@ -159,7 +159,7 @@ final class SimulatedSubscriptionsTest {
     try (SimulatedRing<Kringle> ring = ring()) {
       SubscribeOptions options =
           SubscribeOptions.DEFAULT.whenSlow(WhenSlow.DISCONNECT).buffer(5, 1_000);
-      var unused = subscribe(ring, options);
+      var _ = subscribe(ring, options);
       publish(ring, 30);
       ring.run(SOON);
       assertThat(slow.ends)

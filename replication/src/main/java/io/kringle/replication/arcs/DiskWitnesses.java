@@ -76,7 +76,7 @@ final class DiskWitnesses {
 
   private void query(Witness witness) {
     node.transmit(witness.peer(), notice.get());
-    if (timer == Timer.NONE) {
+    if (timer.equals(Timer.NONE)) {
       timer = node.world.after(Duration.ofMillis(timeout), retry);
       timeout = Math.min(MAX_RETRY_MILLIS, 2 * timeout);
     }

@@ -137,7 +137,7 @@ public final class Merges {
     all.add(new SkippedArc(merge.number(), emptyMeta(merge)));
     all.addAll(SkippedArc.halves(late, splits));
     all.sort(
-        Comparator.comparing((SkippedArc each) -> each.meta().configuration().generation())
+        Comparator.comparingLong((SkippedArc each) -> each.meta().configuration().generation())
             .reversed());
     List<SkippedArc> latest = new ArrayList<>();
     all.stream()

@@ -188,7 +188,7 @@ public final class Recoveries {
           parts.stream().filter(each -> each.replica.range().canSplit(end)).findFirst();
       if (part.isPresent()) {
         if (!part.get().splitAlone(end)) {
-          return List.of();
+          return new ArrayList<>();
         }
         groups.values().stream()
             .filter(each -> each.replica.range().from().equals(end))

@@ -87,7 +87,7 @@ final class CutTaker {
   /** Joins the pieces into which the borders of sectors have cut an arc or a skipped range. */
   private static List<Piece<Whole>> joined(List<Piece<Whole>> pieces) {
     List<Piece<Whole>> starts = new ArrayList<>();
-    Piece<Whole> previous = pieces.get(pieces.size() - 1);
+    Piece<Whole> previous = pieces.getLast();
     for (Piece<Whole> piece : pieces) {
       if (!piece.value().equals(previous.value())) {
         starts.add(piece);

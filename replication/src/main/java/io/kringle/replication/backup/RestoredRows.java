@@ -50,48 +50,58 @@ record RestoredRows(ArcLeader leader, CollectionHandlers handlers) {
     Id id = row.id();
     Overlay overlay = leader.overlay;
     Stored value = converted(row, request, leader.replica.clock.now()).orElse(null);
-    if (value instanceof StoredState restored) {
-      ProposedRecord record = ProposedRecord.read(leader, id, row.key()).orElse(null);
-      if (record == null) {
-        return false;
+    switch (value) {
+      case StoredState restored -> {
+        ProposedRecord record = ProposedRecord.read(leader, id, row.key()).orElse(null);
+        if (record == null) {
+          return false;
+        }
+        long index =
+            overlay.reserve(
+                record.maxBytes(
+                    restored.value().map(Bytes::size).orElse(0) + restored.attachedBytes()));
+        long mergedFrom = request.isMerge() ? ((StoredState) row.value()).version() : 0;
+        StoredState next = record.state().replacedBy(index, restored, mergedFrom, overlay.marks());
+        record.replace(next);
+        // A recovery skips only the epochs that the marks know of.
+        ArcMarks marks = overlay.marks().reaching(next.version());
+        if (request.isMerge() && !marks.equals(overlay.marks())) {
+          overlay.mark(marks);
+        }
       }
-      long index =
-          overlay.reserve(
-              record.maxBytes(
-                  restored.value().map(Bytes::size).orElse(0) + restored.attachedBytes()));
-      long mergedFrom = request.isMerge() ? ((StoredState) row.value()).version() : 0;
-      StoredState next = record.state().replacedBy(index, restored, mergedFrom, overlay.marks());
-      record.replace(next);
-      // A recovery skips only the epochs that the marks know of.
-      ArcMarks marks = overlay.marks().reaching(next.version());
-      if (request.isMerge() && !marks.equals(overlay.marks())) {
-        overlay.mark(marks);
+      case Stored.CollectionItem item -> {
+        String key = StorageKeys.keyOnCollection(row.key()).orElseThrow();
+        ArcCollections.put(
+            overlay, id, new Change(List.of(new Item(key, item.value())), List.of()));
       }
-    } else if (value instanceof Stored.CollectionItem item) {
-      String key = StorageKeys.keyOnCollection(row.key()).orElseThrow();
-      ArcCollections.put(overlay, id, new Change(List.of(new Item(key, item.value())), List.of()));
-    } else if (value instanceof LedgerItems items) {
-      long index = overlay.take(ROW_BYTES + items.bytes() + (long) ITEM_BYTES * items.ops().size());
-      overlay.put(id, row.key(), items.at(index, items.time()), 0);
-    } else if (value instanceof LedgerHead head) {
-      long index = overlay.take(ROW_BYTES + leader.replica.node.codec.encode(head).length);
-      overlay.put(id, row.key(), head.restoredAt(index), 0);
-    } else if (value instanceof LedgerHead.Holds holds) {
-      long index = overlay.take(ROW_BYTES + FieldRanges.bytes(holds.ledger()) + holds.bytes());
-      overlay.put(id, row.key(), holds.restoredAt(index), 0);
-    } else if (value instanceof LedgerItems.Receipt receipt) {
-      overlay.put(id, row.key(), receipt.at(overlay.take(ROW_BYTES)), 0);
-    } else if (value instanceof LedgerItems.Upload upload) {
-      overlay.put(id, row.key(), upload.at(overlay.take(ROW_BYTES), upload.time()), 0);
-    } else if (value instanceof LedgerItems.Upload.Chunk chunk) {
-      long index = overlay.take(ROW_BYTES + chunk.bytes().size());
-      overlay.put(
-          id,
-          row.key(),
-          new LedgerItems.Upload.Chunk(index, chunk.upload(), chunk.number(), chunk.bytes()),
-          0);
-    } else {
-      return true;
+      case LedgerItems items -> {
+        long index =
+            overlay.take(ROW_BYTES + items.bytes() + (long) ITEM_BYTES * items.ops().size());
+        overlay.put(id, row.key(), items.at(index, items.time()), 0);
+      }
+      case LedgerHead head -> {
+        long index = overlay.take(ROW_BYTES + leader.replica.node.codec.encode(head).length);
+        overlay.put(id, row.key(), head.restoredAt(index), 0);
+      }
+      case LedgerHead.Holds holds -> {
+        long index = overlay.take(ROW_BYTES + FieldRanges.bytes(holds.ledger()) + holds.bytes());
+        overlay.put(id, row.key(), holds.restoredAt(index), 0);
+      }
+      case LedgerItems.Receipt receipt ->
+          overlay.put(id, row.key(), receipt.at(overlay.take(ROW_BYTES)), 0);
+      case LedgerItems.Upload upload ->
+          overlay.put(id, row.key(), upload.at(overlay.take(ROW_BYTES), upload.time()), 0);
+      case LedgerItems.Upload.Chunk chunk -> {
+        long index = overlay.take(ROW_BYTES + chunk.bytes().size());
+        overlay.put(
+            id,
+            row.key(),
+            new LedgerItems.Upload.Chunk(index, chunk.upload(), chunk.number(), chunk.bytes()),
+            0);
+      }
+      case null, default -> {
+        return true;
+      }
     }
     leader.proposals.charge(Proposals.Demand.DATA, FairShare.ANONYMOUS, 0, 0);
     return true;

@@ -166,10 +166,7 @@ public final class KeyIndex {
         }
       }
       return new Chunk(
-          stale,
-          keys.size() < CHUNK_KEYS
-              ? Optional.empty()
-              : Optional.of(keys.get(keys.size() - 1) + '\0'));
+          stale, keys.size() < CHUNK_KEYS ? Optional.empty() : Optional.of(keys.getLast() + '\0'));
     }
 
     /** A snapshot or a write may have brought a record since the chunk was read. */

@@ -27,7 +27,7 @@ public final class MemberDisks {
   static final long META_KEY = 0;
 
   private static final Comparator<Disk> ORDER =
-      Comparator.comparing(Disk::id).thenComparing(Disk::incarnation);
+      Comparator.comparing(Disk::id).thenComparingLong(Disk::incarnation);
 
   private final Codec codec;
   private final BiPredicate<Id, Long> isGroupMember;

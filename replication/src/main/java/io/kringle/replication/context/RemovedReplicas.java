@@ -72,7 +72,7 @@ public final class RemovedReplicas {
     if (byArc.size() > MAX_REMOVALS) {
       long oldest =
           byArc.entrySet().stream()
-              .min(Comparator.comparing(each -> each.getValue().number()))
+              .min(Comparator.comparingLong(each -> each.getValue().number()))
               .orElseThrow()
               .getKey();
       byArc.remove(oldest);

@@ -52,7 +52,7 @@ final class LedgerBacklogs {
   /** Reads what {@link #measure} will read. */
   void dryRun(LedgerReader reader, Id id, LedgerHead head) {
     if (head.backlogFrom() <= head.last() && cached(id, head).isEmpty()) {
-      var unused = BacklogStart.read(reader, id, head);
+      var _ = BacklogStart.read(reader, id, head);
     }
   }
 

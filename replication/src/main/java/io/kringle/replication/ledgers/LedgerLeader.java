@@ -126,7 +126,7 @@ public final class LedgerLeader implements LeaderDuty {
           dryRun(from, id, add.ops().size(), add.bytes(), 0);
           LedgerReceipts.dryRun(dryReader(from), add, id);
           if (add.upload() != Add.NO_UPLOAD) {
-            var unused = dryReader(from).upload(id, add.upload());
+            var _ = dryReader(from).upload(id, add.upload());
           }
         };
     leader.inOrder(
@@ -138,7 +138,7 @@ public final class LedgerLeader implements LeaderDuty {
     Reads rows =
         from -> {
           LedgerReader latest = dryReader(from);
-          var unused = latest.upload(id, add.upload());
+          var _ = latest.upload(id, add.upload());
           latest.head(id).ifPresent(head -> backlogs.dryRun(latest, id, head));
         };
     Runnable store = () -> uploads.add(add, token, done);
@@ -200,7 +200,7 @@ public final class LedgerLeader implements LeaderDuty {
       if (StorageKeys.isReserved(row.key()) && row.key().equals(StorageKeys.ofLedger(row.id()))) {
         dryRun(source, row.id(), 0, 0, 0);
       } else if (StorageKeys.followsItems(row.id(), row.key())) {
-        var unused = dryReader(source).head(row.id());
+        var _ = dryReader(source).head(row.id());
       }
     }
   }
@@ -465,7 +465,7 @@ public final class LedgerLeader implements LeaderDuty {
 
   private void trim(Id id, OpenLedger ledger, LedgerHead head, long before) {
     long now = replica.clock.now();
-    var unused = backlogs.measure(id, head);
+    var _ = backlogs.measure(id, head);
     if (drop(id, head, ledger.trim(proposed, head, head.last(), false, before, now))) {
       overlay.freesSpace();
       trimLater(id);

@@ -49,7 +49,7 @@ final class LedgerReceipts {
       if (add.ops().get(item).isNamed()) {
         Optional<OutboxPosition> position = add.positionOf(item);
         OpId key = keyOf(add.ops().get(item), position);
-        var unused = reader.receipt(id, StorageKeys.ofReceipt(id, key, position.isPresent()));
+        var _ = reader.receipt(id, StorageKeys.ofReceipt(id, key, position.isPresent()));
       }
     }
   }

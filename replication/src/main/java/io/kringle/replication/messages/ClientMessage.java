@@ -167,7 +167,7 @@ public interface ClientMessage extends Message {
       LeafSet leaves = ring.leafSet();
       boolean closed = leaves.isWholeRing();
       List<Peer> left = leaves.counterClockwise();
-      Id first = closed ? Id.ZERO : left.get(left.size() - 1).id();
+      Id first = closed ? Id.ZERO : left.getLast().id();
       List<Peer> nodes = new ArrayList<>(leaves.peers());
       nodes.add(leaves.self());
       nodes.sort(Comparator.comparing(each -> each.id().minus(first)));
@@ -176,9 +176,7 @@ public interface ClientMessage extends Message {
 
     /** Returns the range in which these are all the nodes. */
     public Arc reach() {
-      return closed
-          ? Arc.CIRCLE
-          : new Arc(nodes.get(0).id(), nodes.get(nodes.size() - 1).id().next());
+      return closed ? Arc.CIRCLE : new Arc(nodes.get(0).id(), nodes.getLast().id().next());
     }
   }
 

@@ -84,7 +84,7 @@ public sealed interface DataReply extends ClientMessage.Reply {
 
     @Override
     public long appliedIndex() {
-      return each.isEmpty() ? NO_INDEX : each.get(each.size() - 1).appliedIndex();
+      return each.isEmpty() ? NO_INDEX : each.getLast().appliedIndex();
     }
   }
 

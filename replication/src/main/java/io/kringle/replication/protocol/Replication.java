@@ -156,23 +156,21 @@ public final class Replication {
     List<AppliedEntries.Position> applied = List.of();
     for (ArcStorage.Meta stored : node.storage.metas()) {
       Message meta = node.codec.decode(stored.meta().array());
-      if (meta instanceof RemovedReplica removed) {
-        node.removedReplicas.restore(stored.arc(), removed);
-      } else if (meta instanceof SetAsideReplica kept) {
-        subjects.setAside().restore(stored.arc(), kept);
-      } else if (meta instanceof LostWrites lost) {
-        node.doubts.restore(lost);
-      } else if (meta instanceof UnreadableRanges ranges) {
-        node.unreadable.restore(ranges);
-      } else if (meta instanceof AppliedEntries entries) {
-        applied = entries.positions();
-      } else if (meta instanceof DiskReport.All heard) {
-        node.memberDisks.restore(heard);
-        node.spaceShares.restore(heard.charges());
-      } else {
-        RaftGroup group = adopt(stored.arc(), (ArcMeta) meta);
-        group.recover();
-        group.election.begin();
+      switch (meta) {
+        case RemovedReplica removed -> node.removedReplicas.restore(stored.arc(), removed);
+        case SetAsideReplica kept -> subjects.setAside().restore(stored.arc(), kept);
+        case LostWrites lost -> node.doubts.restore(lost);
+        case UnreadableRanges ranges -> node.unreadable.restore(ranges);
+        case AppliedEntries entries -> applied = entries.positions();
+        case DiskReport.All heard -> {
+          node.memberDisks.restore(heard);
+          node.spaceShares.restore(heard.charges());
+        }
+        default -> {
+          RaftGroup group = adopt(stored.arc(), (ArcMeta) meta);
+          group.recover();
+          group.election.begin();
+        }
       }
     }
     groups.all().forEach(RaftGroup::repairUnreadable);

@@ -81,17 +81,15 @@ public final class Salvage {
     List<Arc> ranges = new ArrayList<>();
     for (Meta stored : metas) {
       Message meta = codec.decode(stored.meta().array());
-      if (meta instanceof UnreadableRanges earlier) {
-        gaps.addAll(earlier.arcs());
-      } else if (meta instanceof LostWrites earlier) {
-        lost = earlier;
-      } else if (meta instanceof ArcMeta replica) {
-        ranges.add(replica.configuration().arc());
-        copyReplica(stored.arc(), replica);
-      } else if (meta instanceof SetAsideReplica kept) {
-        copyPages(stored.arc(), kept);
-      } else {
-        putMeta(stored.arc(), meta);
+      switch (meta) {
+        case UnreadableRanges earlier -> gaps.addAll(earlier.arcs());
+        case LostWrites earlier -> lost = earlier;
+        case ArcMeta replica -> {
+          ranges.add(replica.configuration().arc());
+          copyReplica(stored.arc(), replica);
+        }
+        case SetAsideReplica kept -> copyPages(stored.arc(), kept);
+        default -> putMeta(stored.arc(), meta);
       }
     }
     List<Arc> ofReplicas =
@@ -232,7 +230,7 @@ public final class Salvage {
     while (chunk.isPresent() && !chunk.get().isEmpty()) {
       List<LogEntry> entries = chunk.get();
       target.accept(batch -> entries.forEach(entry -> writer.accept(entry, batch)));
-      chunk = log(arc, entries.get(entries.size() - 1).index() + 1);
+      chunk = log(arc, entries.getLast().index() + 1);
     }
     return chunk.isPresent();
   }

@@ -32,11 +32,11 @@ public final class Configurations {
   }
 
   public Configuration latest() {
-    return known.get(known.size() - 1).configuration();
+    return known.getLast().configuration();
   }
 
   public long latestIndex() {
-    return known.get(known.size() - 1).index();
+    return known.getLast().index();
   }
 
   /** Returns the indexes of the changes that are not applied yet. */

@@ -128,7 +128,7 @@ public final class Election {
   public void checkLeader() {
     if (replica.leader().filter(node::isGone).isPresent()) {
       leaderLost();
-    } else if (replica.leader().isEmpty() && timer == Timer.NONE) {
+    } else if (replica.leader().isEmpty() && timer.equals(Timer.NONE)) {
       schedule(randomWait());
     }
   }
@@ -208,7 +208,7 @@ public final class Election {
       attempts = 0;
       refused = false;
       cancel();
-    } else if (timer == Timer.NONE) {
+    } else if (timer.equals(Timer.NONE)) {
       schedule(randomWait());
     }
   }

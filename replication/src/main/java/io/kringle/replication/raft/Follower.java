@@ -226,11 +226,11 @@ public final class Follower {
       try {
         if (!(replica.node.codec.decode(append.entries().get(i).array()) instanceof Entry entry)
             || !isValid(entry, append.term())) {
-          return List.of();
+          return new ArrayList<>();
         }
         entries.add(entry);
       } catch (MalformedMessageException malformed) {
-        return List.of();
+        return new ArrayList<>();
       }
     }
     return entries;

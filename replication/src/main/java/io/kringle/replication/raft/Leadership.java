@@ -245,7 +245,7 @@ public final class Leadership {
   }
 
   private void scheduleLazySend() {
-    if (!over && lazyTimer == Timer.NONE) {
+    if (!over && lazyTimer.equals(Timer.NONE)) {
       lazyTimer = node.world.after(LAZY_SEND_DELAY, this::sendPending);
     }
   }
@@ -262,7 +262,7 @@ public final class Leadership {
   }
 
   private void scheduleNoticeCheck() {
-    if (noticeTimer == Timer.NONE) {
+    if (noticeTimer.equals(Timer.NONE)) {
       noticeTimer = node.world.after(NOTICE_CHECK, this::checkNotices);
     }
   }
@@ -446,7 +446,7 @@ public final class Leadership {
       busySince = node.world.now();
     }
     busy = working;
-    if (tick == Timer.NONE && (working || isOutstanding())) {
+    if (tick.equals(Timer.NONE) && (working || isOutstanding())) {
       tick = node.world.after(TICK, this::ticked);
     }
     if (reads.isWaiting()) {

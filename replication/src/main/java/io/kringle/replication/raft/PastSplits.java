@@ -25,7 +25,7 @@ public final class PastSplits {
   }
 
   void add(PastSplit split) {
-    if (known.isEmpty() || known.get(known.size() - 1).index() < split.index()) {
+    if (known.isEmpty() || known.getLast().index() < split.index()) {
       known.add(split);
       if (known.size() > MAX_SPLITS) {
         known.remove(0);

@@ -120,17 +120,18 @@ final class BatchPart {
     for (int i = 0; i < chunk.size(); i++) {
       BatchOperation.Item item = chunk.get(i);
       ClientMessage.MutationReply each = reply.each().get(i);
-      if (each instanceof DataReply.WriteReply one) {
-        batch.client.leaders.advance(item.id, one.applied());
-        batch.settle(item, Result.ok(one));
-      } else if (each instanceof ClientMessage.NotLeader) {
-        missed.add(item);
-      } else if (each instanceof ClientMessage.Forgotten one) {
-        batch.client.leaders.advance(item.id, one.applied());
-        item.bornAt(one.applied());
-        batch.retryAlone(item, false, Optional.empty());
-      } else {
-        batch.retryAlone(item, each instanceof ClientMessage.Dropped, Optional.empty());
+      switch (each) {
+        case DataReply.WriteReply one -> {
+          batch.client.leaders.advance(item.id, one.applied());
+          batch.settle(item, Result.ok(one));
+        }
+        case ClientMessage.NotLeader _ -> missed.add(item);
+        case ClientMessage.Forgotten one -> {
+          batch.client.leaders.advance(item.id, one.applied());
+          item.bornAt(one.applied());
+          batch.retryAlone(item, false, Optional.empty());
+        }
+        default -> batch.retryAlone(item, each instanceof ClientMessage.Dropped, Optional.empty());
       }
     }
     proceed(missed);

@@ -97,7 +97,7 @@ final class StaleReads {
         return;
       }
       isLocal = false;
-      boolean hasWaited = expiry != Timer.NONE;
+      boolean hasWaited = !expiry.equals(Timer.NONE);
       expiry.cancel();
       expiry = Timer.NONE;
       if (local.isPresent()) {

@@ -194,36 +194,36 @@ public final class ClientOperation extends Deadline {
     sent = false;
     refusal = NO_LEADER;
     isBlocked = reply instanceof ClientMessage.Blocked;
-    if (reply instanceof ClientMessage.NotLeader elsewhere) {
-      client.leaders.forget(id);
-      take(elsewhere);
-    } else if (reply instanceof ClientMessage.Dropped) {
-      maybeAppended = true;
-      backOff();
-    } else if (reply instanceof ClientMessage.Forgotten forgotten) {
-      restart(forgotten.applied());
-    } else if (reply instanceof ClientMessage.Busy) {
-      refusal =
-          Failure.of(
-              Failure.Kind.OVERLOADED,
-              "the node that leads the key's range has too many pending operations, or the disks of"
-                  + " its replicas are behind; retry later");
-      backOff();
-    } else if (reply instanceof ClientMessage.OutOfSpace outOfSpace) {
-      refused(Failure.of(Failure.Kind.UNAVAILABLE, outOfSpace.message()));
-    } else if (reply instanceof ClientMessage.QuotaReached quota) {
-      fail(Failure.Kind.UNAVAILABLE, quota.message());
-    } else if (reply instanceof ClientMessage.Blocked blocked) {
-      onBlocked(blocked);
-    } else if (reply instanceof ClientMessage.Rejection rejected) {
-      rejected(rejected);
-    } else if (reply instanceof ClientMessage.NoMajority) {
-      backOff();
-    } else {
-      if (reply.appliedIndex() != ClientMessage.Reply.NO_INDEX) {
-        client.leaders.advance(id, reply.appliedIndex());
+    switch (reply) {
+      case ClientMessage.NotLeader elsewhere -> {
+        client.leaders.forget(id);
+        take(elsewhere);
       }
-      finish(Result.ok(reply));
+      case ClientMessage.Dropped _ -> {
+        maybeAppended = true;
+        backOff();
+      }
+      case ClientMessage.Forgotten forgotten -> restart(forgotten.applied());
+      case ClientMessage.Busy _ -> {
+        refusal =
+            Failure.of(
+                Failure.Kind.OVERLOADED,
+                "the node that leads the key's range has too many pending operations, or the disks"
+                    + " of its replicas are behind; retry later");
+        backOff();
+      }
+      case ClientMessage.OutOfSpace outOfSpace ->
+          refused(Failure.of(Failure.Kind.UNAVAILABLE, outOfSpace.message()));
+      case ClientMessage.QuotaReached quota -> fail(Failure.Kind.UNAVAILABLE, quota.message());
+      case ClientMessage.Blocked blocked -> onBlocked(blocked);
+      case ClientMessage.Rejection rejected -> rejected(rejected);
+      case ClientMessage.NoMajority _ -> backOff();
+      default -> {
+        if (reply.appliedIndex() != ClientMessage.Reply.NO_INDEX) {
+          client.leaders.advance(id, reply.appliedIndex());
+        }
+        finish(Result.ok(reply));
+      }
     }
   }
 

@@ -16,15 +16,12 @@ public interface ChargedRequest extends NamedRequest {
 
   /** Returns the target of any request, also of a write to a record or to a topic's ledger. */
   static Optional<String> targetOf(Message request) {
-    if (request instanceof ChargedRequest charged) {
-      return Optional.of(charged.target());
-    } else if (request instanceof RecordMessage.WriteRequest write) {
-      return Optional.of(GatewayCallers.record(write.key()));
-    } else if (request instanceof LedgerMessage.AddChunk chunk) {
-      return Optional.of(chunk.target());
-    } else if (request instanceof LedgerMessage.Add add) {
-      return Optional.of(add.target());
-    }
-    return Optional.empty();
+    return switch (request) {
+      case ChargedRequest charged -> Optional.of(charged.target());
+      case RecordMessage.WriteRequest write -> Optional.of(GatewayCallers.record(write.key()));
+      case LedgerMessage.AddChunk chunk -> Optional.of(chunk.target());
+      case LedgerMessage.Add add -> Optional.of(add.target());
+      default -> Optional.empty();
+    };
   }
 }

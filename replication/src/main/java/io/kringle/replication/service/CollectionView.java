@@ -253,8 +253,8 @@ public final class CollectionView {
   public void prefetchAll(String prefix) {
     KeyRange range = new KeyRange(prefix, prefix);
     List<ItemCollections.Item> page = collections.items(collection, before(prefix), 1);
-    while (!page.isEmpty() && range.reaches(page.get(page.size() - 1).key())) {
-      page = collections.items(collection, page.get(page.size() - 1).key(), PAGE_BYTES);
+    while (!page.isEmpty() && range.reaches(page.getLast().key())) {
+      page = collections.items(collection, page.getLast().key(), PAGE_BYTES);
     }
   }
 
@@ -288,7 +288,7 @@ public final class CollectionView {
   private Page page(Class<? extends Message> type, KeyRange range, String after, int maxBytes) {
     List<ItemCollections.Item> stored = collections.items(collection, after, maxBytes);
     Optional<String> last =
-        stored.isEmpty() ? Optional.empty() : Optional.of(stored.get(stored.size() - 1).key());
+        stored.isEmpty() ? Optional.empty() : Optional.of(stored.getLast().key());
     Map<String, Message> items = new TreeMap<>(KeyScan.ORDER);
     for (ItemCollections.Item item : stored) {
       if (range.contains(item.key()) && !inFlight.containsKey(item.key())) {

@@ -56,7 +56,7 @@ public final class Hints {
       first = Math.min(first, hint.first());
       last = Math.max(last, hint.last());
     }
-    String prefix = Prefixes.common(run.get(0).text(), run.get(run.size() - 1).text());
+    String prefix = Prefixes.common(run.get(0).text(), run.getLast().text());
     return new Hint(prefix, false, arc, first, last);
   }
 }

@@ -33,7 +33,7 @@ public final class Interest {
         ? this
         : new Interest(
             Prefixes.runs(prefixes(), Function.identity(), max).stream()
-                .map(run -> Prefixes.common(run.get(0), run.get(run.size() - 1)))
+                .map(run -> Prefixes.common(run.get(0), run.getLast()))
                 .toList());
   }
 
@@ -57,7 +57,7 @@ public final class Interest {
     }
     List<String> concerned =
         prefixes.tailSet(hint.text()).stream().takeWhile(hint::mayBeginWith).toList();
-    String text = Prefixes.common(concerned.get(0), concerned.get(concerned.size() - 1));
+    String text = Prefixes.common(concerned.get(0), concerned.getLast());
     return new Hint(text, false, hint.arc(), hint.first(), hint.last());
   }
 

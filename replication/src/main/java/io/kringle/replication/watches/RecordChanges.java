@@ -257,7 +257,7 @@ final class RecordChanges {
         changes.add(change(item.key(), state, request));
       }
     }
-    Id end = chunk.isEmpty() ? arc.to() : chunk.get(chunk.size() - 1).id().next();
+    Id end = chunk.isEmpty() ? arc.to() : chunk.getLast().id().next();
     return Optional.of(
         new WatchReply(end, arc.to(), target, false, false, changes, Optional.empty()));
   }

@@ -188,7 +188,7 @@ public final class WatchHub {
     } else {
       prefixes.add(waiting);
     }
-    if (timer == Timer.NONE) {
+    if (timer.equals(Timer.NONE)) {
       timer = replica.node.world.after(HOLD, this::onTimeout);
     }
   }

@@ -95,7 +95,7 @@ final class BackupCutTest {
   /** Reads on from a cursor, and returns the pages that are not void. */
   private List<Page> readFrom(Optional<String> start, Arc... skipped) {
     List<Page> pages = Operator.follow(cursor -> ring.read(cursor.or(() -> start), skipped));
-    Optional<String> cut = pages.get(pages.size() - 1).cut();
+    Optional<String> cut = pages.getLast().cut();
     assertThat(cut).isPresent();
     return pages.stream().filter(page -> page.cut().equals(cut)).toList();
   }

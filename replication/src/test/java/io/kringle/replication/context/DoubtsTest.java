@@ -20,7 +20,7 @@ import net.jqwik.api.constraints.Size;
 /** Compares the ranges in doubt with an array of the circle's segments. */
 class DoubtsTest {
   private static final int SEGMENTS = 5;
-  private static final int RANGES = SEGMENTS * SEGMENTS;
+  static final int RANGES = SEGMENTS * SEGMENTS;
   private static final List<Id> BORDERS =
       IntStream.range(0, SEGMENTS).mapToObj(i -> Id.ofKey("border " + i)).sorted().toList();
 

@@ -47,7 +47,7 @@ final class AbsenceTest {
 
   private static Cluster.Node leaderOfMost(Cluster cluster) {
     return cluster.live().stream()
-        .max(Comparator.comparing(node -> node.replication.stats().leading()))
+        .max(Comparator.comparingInt(node -> node.replication.stats().leading()))
         .orElseThrow();
   }
 

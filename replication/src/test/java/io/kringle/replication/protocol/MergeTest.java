@@ -347,7 +347,7 @@ final class MergeTest {
   }
 
   /** What happens while two arcs are being merged. */
-  private enum Trouble {
+  enum Trouble {
     NONE,
     LEADER_KILLED,
     LEADER_BACK_AT_ONCE,

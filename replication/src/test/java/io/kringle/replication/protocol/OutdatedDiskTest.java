@@ -553,7 +553,7 @@ class OutdatedDiskTest {
     for (ArcStorage.Meta stored : storage.metas()) {
       if (codec.decode(stored.meta().array()) instanceof ArcMeta meta) {
         List<ArcStorage.LogEntry> log = storage.log(stored.arc(), 1, Long.MAX_VALUE, 1 << 20);
-        long last = log.isEmpty() ? meta.applied() : log.get(log.size() - 1).index();
+        long last = log.isEmpty() ? meta.applied() : log.getLast().index();
         ArcMeta kept =
             ArcMeta.keepingRecords(
                 meta.configuration(), meta.term(), last, meta.marks(), meta.time());

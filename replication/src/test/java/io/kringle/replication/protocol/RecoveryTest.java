@@ -317,7 +317,7 @@ class RecoveryTest {
     Replica own =
         last.groups().stream()
             .map(group -> group.replica)
-            .max(Comparator.comparing(replica -> keysIn(replica.range()).size()))
+            .max(Comparator.comparingInt(replica -> keysIn(replica.range()).size()))
             .orElseThrow();
     List<String> keys = keysIn(own.range());
     Arc middle = new Arc(Id.ofKey(keys.get(2)), Id.ofKey(keys.get(4)));

@@ -96,7 +96,7 @@ final class Gossip {
     for (List<Peer> side : List.of(leaves.clockwise(), leaves.counterClockwise())) {
       if (!side.isEmpty()) {
         ends.add(side.get(0));
-        ends.add(side.get(side.size() - 1));
+        ends.add(side.getLast());
       }
     }
     ends.forEach(node.probes::sendLeaves);

@@ -172,7 +172,7 @@ class RememberedPeersTest {
   }
 
   /** One thing that happens to a memory. */
-  private enum Event {
+  enum Event {
     REACHED,
     FAILED,
     HOURS,

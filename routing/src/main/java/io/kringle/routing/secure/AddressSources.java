@@ -29,9 +29,7 @@ public final class AddressSources {
   }
 
   public void add(Peer by, SignedPeer address) {
-    reports
-        .computeIfAbsent(address.peer(), unused -> new ArrayList<>())
-        .add(new Report(by, address));
+    reports.computeIfAbsent(address.peer(), _ -> new ArrayList<>()).add(new Report(by, address));
   }
 
   /** Whether some source has reported a validly signed address for the peer. */

@@ -26,7 +26,7 @@ public final class DensityTest {
 
   /** {@code nearest} holds nodes on both sides of the key, farthest last, and is not empty. */
   public boolean isPassed(Id key, List<Peer> nearest) {
-    Id farthest = nearest.get(nearest.size() - 1).id();
+    Id farthest = nearest.getLast().id();
     double apart = 2 * key.distanceTo(farthest).fraction() / nearest.size();
     LeafSet leaves = ring.leafSet();
     return apart <= MAX_SPACING_RATIO * leaves.span() / leaves.peers().size();

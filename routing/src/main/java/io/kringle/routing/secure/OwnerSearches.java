@@ -154,18 +154,22 @@ public final class OwnerSearches implements RingListener {
 
   /** Handles a message of a search; returns false for any other message. */
   public boolean received(Peer from, RoutingMessage message) {
-    if (message instanceof NearestRequest request) {
-      requested(from, request.sequence(), request.key());
-    } else if (message instanceof NearestReply reply) {
-      answered(from, reply.sequence(), reply.peers().stream().map(AddressBook::unsigned).toList());
-    } else if (message instanceof SignedNearestRequest request) {
-      introduced(from, request.sender());
-      requested(from, request.sequence(), request.key());
-    } else if (message instanceof SignedNearestReply reply) {
-      introduced(from, reply.sender());
-      answered(from, reply.sequence(), reply.peers());
-    } else {
-      return false;
+    switch (message) {
+      case NearestRequest request -> requested(from, request.sequence(), request.key());
+      case NearestReply reply ->
+          answered(
+              from, reply.sequence(), reply.peers().stream().map(AddressBook::unsigned).toList());
+      case SignedNearestRequest request -> {
+        introduced(from, request.sender());
+        requested(from, request.sequence(), request.key());
+      }
+      case SignedNearestReply reply -> {
+        introduced(from, reply.sender());
+        answered(from, reply.sequence(), reply.peers());
+      }
+      default -> {
+        return false;
+      }
     }
     return true;
   }

@@ -138,18 +138,16 @@ public final class TableMaintenance implements RingListener {
 
   /** Handles a message about the table; returns false for any other message. */
   public boolean received(Peer from, RoutingMessage message) {
-    if (message instanceof RowRequest request) {
-      rowExchange.replyTo(from, request).ifPresent(reply -> node.world.send(from, reply));
-    } else if (message instanceof RowReply reply) {
-      sighted(from, reply);
-    } else if (message instanceof EntryAdded taken) {
-      onEntryAdded(from, taken);
-    } else if (message instanceof Holders holders) {
-      backpointers.entrusted(from, holders);
-    } else if (message instanceof Gone gone) {
-      gone(from, gone);
-    } else {
-      return false;
+    switch (message) {
+      case RowRequest request ->
+          rowExchange.replyTo(from, request).ifPresent(reply -> node.world.send(from, reply));
+      case RowReply reply -> sighted(from, reply);
+      case EntryAdded taken -> onEntryAdded(from, taken);
+      case Holders holders -> backpointers.entrusted(from, holders);
+      case Gone gone -> gone(from, gone);
+      default -> {
+        return false;
+      }
     }
     return true;
   }

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 class AdmissionAfterRestartTest {
   private static final CallOptions CALL = CallOptions.timeout("60s");
 
+  // Justification: an equal object would not do; it must be the same one.
+  @SuppressWarnings("ReferenceEquality")
   @Test
   void requestThatNeverStartedReleasesItsCapacity() throws InterruptedException {
     try (Kringle node = Kringle.builder().set("capacity.cpu", "1").startAndWait()) {
@@ -33,7 +35,7 @@ class AdmissionAfterRestartTest {
           });
       node.services().service("ping").handle((request, context) -> request);
 
-      var unused = service.call("a", "first", CALL);
+      var _ = service.call("a", "first", CALL);
       CompletableFuture<String> first = Await.next(handled);
       var unusedToo = service.call("a", "waits", CALL);
       Await.join(

@@ -87,7 +87,7 @@ final class SimulatedCall {
     Runnable wakeUp = () -> node.after(WAKE_UP, resumeOnce);
     Duration delay = Duration.ofNanos(Math.max(timeoutNanos, WAKE_UP.toNanos()));
     Timer timeout = timeoutNanos > MAX_TIMEOUT_NANOS ? () -> {} : node.after(delay, resumeOnce);
-    var unused = future.whenComplete((value, failure) -> wakeUp.run());
+    var _ = future.whenComplete((value, failure) -> wakeUp.run());
     thread.suspendHandler(wakeUp, isDeadlocked);
     timeout.cancel();
     checkMayContinue();

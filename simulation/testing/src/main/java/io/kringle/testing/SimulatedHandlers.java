@@ -149,7 +149,7 @@ final class SimulatedHandlers implements Handlers {
     }
     CompletableFuture<Void> over = new CompletableFuture<>();
     // Unwinding the handlers of a crashed node may complete the work.
-    var unused = quiet.runAfterBoth(work, () -> completeIfUp(over));
+    var _ = quiet.runAfterBoth(work, () -> completeIfUp(over));
     node.after(config.stopTimeout().dividedBy(2), () -> interrupt(over));
     return over;
   }
@@ -160,7 +160,7 @@ final class SimulatedHandlers implements Handlers {
     }
     interrupted = true;
     List.copyOf(busy).forEach(Thread::interrupt);
-    var unused = quiet.thenRun(() -> completeIfUp(over));
+    var _ = quiet.thenRun(() -> completeIfUp(over));
     node.after(AFTER_INTERRUPT, () -> completeIfUp(over));
   }
 

@@ -59,7 +59,7 @@ final class SimulatedHost {
     this.beforeJoin = beforeJoin;
     this.settings = new LinkedHashMap<>(settings);
     // Rejects invalid settings before any node starts.
-    var unused = config(Map.of());
+    var _ = config(Map.of());
     simulation = simulator.apply(this::throughBytes);
     lockstep = new Lockstep(simulation, options, filter::mayBlock, this::toString);
   }

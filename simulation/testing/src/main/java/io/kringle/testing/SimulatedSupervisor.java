@@ -80,7 +80,7 @@ final class SimulatedSupervisor implements Supervisor {
       return;
     }
     instance.reboot(between);
-    var unused =
+    var _ =
         start()
             .whenComplete((ring, failure) -> {
               if (failure == null) {
@@ -96,7 +96,7 @@ final class SimulatedSupervisor implements Supervisor {
   private void restartOnRequest(NodeStack stack, CompletableFuture<Id> joined) {
     CompletableFuture<Void> requested = new CompletableFuture<>();
     stack.onStorageRecovered(() -> requested.complete(null));
-    var unused = requested.runAfterBoth(joined, () -> restart(() -> {}));
+    var _ = requested.runAfterBoth(joined, () -> restart(() -> {}));
   }
 
   /** Ends a client whose ring has been replaced. Its next start joins the new ring. */

@@ -36,7 +36,7 @@ class SimulatedArcsTest {
     }
 
     Optional<IdRange> arc() {
-      return changes.isEmpty() ? Optional.empty() : changes.get(changes.size() - 1).arc();
+      return changes.isEmpty() ? Optional.empty() : changes.getLast().arc();
     }
 
     /** Replays the changes for one id, which must be gained and lost alternately. */

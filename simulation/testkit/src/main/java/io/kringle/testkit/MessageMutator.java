@@ -106,30 +106,22 @@ public final class MessageMutator {
   }
 
   private Object changed(Object value) throws ReflectiveOperationException {
-    if (value instanceof Long number) {
-      return number(number);
-    } else if (value instanceof Integer number) {
-      return (int) number(number);
-    } else if (value instanceof Boolean is) {
-      return !is;
-    } else if (value instanceof String text) {
-      return random.nextBoolean() ? "" : text + "\uD83D\uDE00";
-    } else if (value instanceof Duration duration) {
-      return Duration.ofSeconds(number(duration.toSeconds()));
-    } else if (value instanceof Id id) {
-      return random.nextBoolean() ? id.next() : Id.random(random);
-    } else if (value instanceof Optional<?> optional) {
-      return optional.isEmpty() || random.nextInt(4) == 0
-          ? Optional.empty()
-          : Optional.of(value(optional.get()));
-    } else if (value instanceof List<?> list) {
-      return list(list);
-    } else if (value instanceof Bytes bytes) {
-      return bytes(bytes);
-    } else if (value instanceof Record record) {
-      return record(record);
-    }
-    return value;
+    return switch (value) {
+      case Long number -> number(number);
+      case Integer number -> (int) number(number);
+      case Boolean is -> !is;
+      case String text -> random.nextBoolean() ? "" : text + "\uD83D\uDE00";
+      case Duration duration -> Duration.ofSeconds(number(duration.toSeconds()));
+      case Id id -> random.nextBoolean() ? id.next() : Id.random(random);
+      case Optional<?> optional ->
+          optional.isEmpty() || random.nextInt(4) == 0
+              ? Optional.empty()
+              : Optional.of(value(optional.get()));
+      case List<?> list -> list(list);
+      case Bytes bytes -> bytes(bytes);
+      case Record record -> record(record);
+      default -> value;
+    };
   }
 
   private long number(long number) {

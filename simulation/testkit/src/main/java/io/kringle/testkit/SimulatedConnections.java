@@ -154,6 +154,8 @@ final class SimulatedConnections {
   }
 
   /** Notes a message in either direction, and returns whether it has opened a connection. */
+  // Justification: an equal object would not do; it must be the same one.
+  @SuppressWarnings("ReferenceEquality")
   boolean use(Peer peer, @Nullable Host other) {
     if (peer.isClient() || other == node) {
       return false;

@@ -35,7 +35,7 @@ public final class SimulatedNode {
   private @Nullable SimulatedConnections limited;
   private @Nullable Inbound stack;
   private final TimeOfDay timeOfDay;
-  private Consumer<TimeOfDay> clockMonitor = unused -> {};
+  private Consumer<TimeOfDay> clockMonitor = _ -> {};
   private boolean up = true;
   private long sent;
   private long wakesAt;

@@ -188,7 +188,7 @@ public final class Simulation {
   }
 
   private Clock clock(Id id) {
-    return clocks.computeIfAbsent(id, unused -> new Clock());
+    return clocks.computeIfAbsent(id, _ -> new Clock());
   }
 
   /** Returns the network, to inject faults. */

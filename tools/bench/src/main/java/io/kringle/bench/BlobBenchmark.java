@@ -130,7 +130,7 @@ final class BlobBenchmark {
   private static void add(Map<String, List<Round>> results, String system, Round round) {
     System.out.printf(
         Locale.ROOT, "%s: %.2f s, %.2f s of CPU%n", system, round.seconds(), round.cpuSeconds());
-    results.computeIfAbsent(system, unused -> new ArrayList<>()).add(round);
+    results.computeIfAbsent(system, _ -> new ArrayList<>()).add(round);
   }
 
   /**

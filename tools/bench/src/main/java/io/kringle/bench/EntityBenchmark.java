@@ -95,7 +95,7 @@ public final class EntityBenchmark {
 
   static void host(Kringle node) {
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "bench");
-    var unused = node.ended().whenComplete((ended, failure) -> system.terminate());
+    var _ = node.ended().whenComplete((ended, failure) -> system.terminate());
     Behavior<Echo> echo =
         Behaviors.receiveMessage(message -> {
           message.replyTo().tell(message.payload());
@@ -180,7 +180,7 @@ public final class EntityBenchmark {
       ring.restart(victim);
     }
     pauses.sort(null);
-    long worst = pauses.get(pauses.size() - 1);
+    long worst = pauses.getLast();
     return new ResultLine()
         .add("what=kill rounds=%d pause-ms=%d", pauses.size(), pauses.get(pauses.size() / 2))
         .add("worst-ms=%d target-ms=%d", worst, KILL_TARGET_MILLIS)

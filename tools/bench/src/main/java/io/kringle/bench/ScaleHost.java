@@ -66,7 +66,7 @@ final class ScaleHost {
     if (workers.size() % TEAM_SIZE == 0) {
       teams.add(new ScaleTeam("team-" + name));
     }
-    ScaleTeam team = teams.get(teams.size() - 1);
+    ScaleTeam team = teams.getLast();
     workers.add(new ScaleWorker(builder.startAndWait(), name, team, directory, figures));
   }
 

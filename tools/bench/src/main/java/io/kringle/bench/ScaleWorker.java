@@ -54,7 +54,7 @@ final class ScaleWorker {
             node.topics()
                 .subscribe(team.name(), message -> team.received(name, message.text()))
                 .await());
-    var unused = queue.work((task, run) -> team.received(name, task), 1);
+    var _ = queue.work((task, run) -> team.received(name, task), 1);
     call(
         "hold",
         () ->

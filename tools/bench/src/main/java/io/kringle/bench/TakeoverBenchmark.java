@@ -65,7 +65,7 @@ public final class TakeoverBenchmark {
   private boolean print(List<Long> pauses) {
     Collections.sort(pauses);
     long median = pauses.get(pauses.size() / 2);
-    long worst = pauses.get(pauses.size() - 1);
+    long worst = pauses.getLast();
     long missing = sum(LostWriteProbe::missing);
     boolean holds = median <= MEDIAN_TARGET_MILLIS && worst <= WORST_TARGET_MILLIS && missing == 0;
     return new ResultLine()

@@ -99,7 +99,7 @@ public final class TaskBenchmark {
       median = middle.done();
     }
     if (options.number("waiting") > 0) {
-      measureBehindBacklog(levels.get(levels.size() - 1), median.rate());
+      measureBehindBacklog(levels.getLast(), median.rate());
     }
   }
 

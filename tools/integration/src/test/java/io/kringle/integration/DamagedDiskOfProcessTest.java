@@ -110,7 +110,7 @@ class DamagedDiskOfProcessTest {
       Path largest =
           files
               .filter(file -> file.getFileName().toString().matches(".*\\.(sst|blob)"))
-              .max(Comparator.comparing(file -> file.toFile().length()))
+              .max(Comparator.comparingLong(file -> file.toFile().length()))
               .orElseThrow();
       try (RandomAccessFile changed = new RandomAccessFile(largest.toFile(), "rw")) {
         byte[] garbage = new byte[(int) changed.length() / 2];

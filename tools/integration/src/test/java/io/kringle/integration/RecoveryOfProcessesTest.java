@@ -32,7 +32,7 @@ class RecoveryOfProcessesTest {
     List<String> numbers = new ArrayList<>();
     for (JsonNode arc : node.json("/v1/ring/nodes").path("arcs")) {
       if (!arc.path("health").asText().equals(health)) {
-        return List.of();
+        return new ArrayList<>();
       }
       numbers.add(arc.path("number").asText());
     }

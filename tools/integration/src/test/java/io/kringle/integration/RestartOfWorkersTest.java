@@ -77,7 +77,7 @@ final class RestartOfWorkersTest {
     Await.await().until(this::isOver);
 
     List<Attempt> attempts = attempts();
-    Attempt last = attempts.stream().max(Comparator.comparing(Attempt::waited)).orElseThrow();
+    Attempt last = attempts.stream().max(Comparator.comparingLong(Attempt::waited)).orElseThrow();
     System.out.println("restart of workers: the last to begin waited " + last.waited() + " ms");
     assertThat(attempts.stream().map(Attempt::task).distinct()).hasSize(writer.written());
     // A node that stalls for a whole lease rightly loses its tasks; the writer stalls with it.

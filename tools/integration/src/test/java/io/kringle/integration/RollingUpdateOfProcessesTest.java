@@ -68,7 +68,7 @@ final class RollingUpdateOfProcessesTest {
   }
 
   private void assertNothingIsLost() {
-    Web web = new Web(started.get(started.size() - 1));
+    Web web = new Web(started.getLast());
     for (int i = 0; i < KEYS; i++) {
       assertThat(web.get("/v1/kv/key" + i).body()).isEqualTo("value " + i);
     }

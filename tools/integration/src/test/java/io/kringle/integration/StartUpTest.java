@@ -107,9 +107,7 @@ class StartUpTest {
 
     assertThat(ended.exit()).isEqualTo(FAILED);
     List<String> said = ended.err().lines().toList();
-    assertThat(said.get(said.size() - 1))
-        .startsWith("kringle: ")
-        .contains(running.listen(), ring, other);
+    assertThat(said.getLast()).startsWith("kringle: ").contains(running.listen(), ring, other);
     assertThat(processes.log("running")).contains("ring id mismatch").contains(ring, other);
   }
 
@@ -159,9 +157,7 @@ class StartUpTest {
 
     assertThat(ended.exit()).isEqualTo(FAILED);
     List<String> said = ended.err().lines().toList();
-    assertThat(said.get(said.size() - 1))
-        .startsWith("kringle: ")
-        .contains(running.id(), running.listen());
+    assertThat(said.getLast()).startsWith("kringle: ").contains(running.id(), running.listen());
   }
 
   @Test

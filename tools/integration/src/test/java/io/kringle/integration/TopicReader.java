@@ -116,7 +116,7 @@ final class TopicReader implements AutoCloseable {
   /** The number that came last; 0: none. */
   long last() {
     synchronized (heard) {
-      return heard.isEmpty() ? 0 : heard.get(heard.size() - 1).sequence();
+      return heard.isEmpty() ? 0 : heard.getLast().sequence();
     }
   }
 

@@ -131,7 +131,7 @@ final class ConnectionCap extends ServerStreamTracer.Factory {
   @Override
   public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
     return new ServerStreamTracer() {
-      /** Guarded by this, like the field below. */
+      // Guarded by this, like the field below.
       private @Nullable Ends ends;
 
       private boolean isClosed;

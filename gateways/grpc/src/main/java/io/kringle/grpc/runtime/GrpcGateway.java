@@ -216,6 +216,6 @@ final class GrpcGateway implements Frontend.Server {
   }
 
   private void closeSockets() {
-    var unused = sockets.shutdownGracefully(0, STOP_TIMEOUT.toMillis(), MILLISECONDS);
+    var _ = sockets.shutdownGracefully(0, STOP_TIMEOUT.toMillis(), MILLISECONDS);
   }
 }

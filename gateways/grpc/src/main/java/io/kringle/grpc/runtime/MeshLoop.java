@@ -33,7 +33,7 @@ final class MeshLoop implements Executor {
   }
 
   void after(Duration delay, Runnable task) {
-    var unused = thread.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = thread.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   // Justification for the broad catch: the executor would hide the exception in a future.

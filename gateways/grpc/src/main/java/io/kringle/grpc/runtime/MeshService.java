@@ -129,7 +129,7 @@ final class MeshService extends NodeGrpc.NodeImplBase implements ServerIntercept
   /** Removes the neighbours whose tokens were revoked or have expired. A failed lookup does not. */
   void checkTokens() {
     for (Grant grant : running.map(Mesh::grants).orElse(List.of())) {
-      var unused =
+      var _ =
           authenticator
               .orElseThrow()
               .isStillValid(grant)
@@ -207,15 +207,16 @@ final class MeshService extends NodeGrpc.NodeImplBase implements ServerIntercept
     ((ServerCallStreamObserver<T>) response).setOnCancelHandler(() -> {});
     result.whenComplete((value, thrown) -> {
       Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-      if (failure == null) {
-        response.onNext(value);
-        response.onCompleted();
-      } else if (failure instanceof StatusRuntimeException) {
-        response.onError(failure);
-      } else if (failure instanceof IllegalArgumentException) {
-        response.onError(error(Status.INVALID_ARGUMENT, failure.getMessage()));
-      } else {
-        response.onError(error(Status.UNAVAILABLE, "cannot check the caller now; retry later"));
+      switch (failure) {
+        case StatusRuntimeException status -> response.onError(status);
+        case IllegalArgumentException invalid ->
+            response.onError(error(Status.INVALID_ARGUMENT, invalid.getMessage()));
+        case null -> {
+          response.onNext(value);
+          response.onCompleted();
+        }
+        default ->
+            response.onError(error(Status.UNAVAILABLE, "cannot check the caller now; retry later"));
       }
     });
   }

@@ -207,7 +207,7 @@ public record Request(
 
   /** As {@link #whileConnected}, for one of several calls that a handler has made together. */
   public <T> CompletionStage<T> cancelOnDisconnect(CompletionStage<T> result) {
-    var unused =
+    var _ =
         body.disconnected()
             .thenRun(
                 () -> result.thenApply(Function.<T>identity()).toCompletableFuture().cancel(false));

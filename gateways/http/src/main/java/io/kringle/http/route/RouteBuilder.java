@@ -183,7 +183,7 @@ public final class RouteBuilder {
    */
   public RouteBuilder returns(Body body, int... codes) {
     for (int code : codes) {
-      responses.computeIfAbsent(code, unused -> new ArrayList<>()).add(body);
+      responses.computeIfAbsent(code, _ -> new ArrayList<>()).add(body);
     }
     return this;
   }

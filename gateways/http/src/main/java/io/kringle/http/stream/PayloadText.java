@@ -23,6 +23,8 @@ final class PayloadText implements Iterator<byte[]> {
   private static final byte[] END = "\n\n".getBytes(StandardCharsets.UTF_8);
 
   /** The verdicts on large payloads, by identity, since each may go to a thousand clients. */
+  // Justification: the keys are meant to be compared by identity.
+  @SuppressWarnings("UndefinedEquals")
   private static final Map<byte[], Boolean> IS_TEXT =
       Collections.synchronizedMap(new WeakHashMap<>());
 

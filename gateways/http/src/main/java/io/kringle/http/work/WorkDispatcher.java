@@ -100,7 +100,7 @@ public final class WorkDispatcher {
       Duration stallTimeout,
       BooleanSupplier heartbeat) {
     Result result = new Result(heartbeat);
-    var unused = result.whenComplete((reply, failure) -> releaseUnlessDispatched(result));
+    var _ = result.whenComplete((reply, failure) -> releaseUnlessDispatched(result));
     Item item;
     synchronized (this) {
       if (workers.isEmpty()) {
@@ -128,7 +128,7 @@ public final class WorkDispatcher {
   }
 
   private static void onTimeout(Item item, Duration time, Runnable late) {
-    var unused =
+    var _ =
         item.result()
             .handle((result, failure) -> (Runnable) () -> {})
             .completeOnTimeout(late, time.toMillis(), TimeUnit.MILLISECONDS)
@@ -257,7 +257,7 @@ public final class WorkDispatcher {
       events.offer(event);
       // Registered only now, so that the event "over" follows the item in the queue.
       long begun = System.nanoTime();
-      var unused =
+      var _ =
           item.result()
               .whenComplete((result, failure) -> {
                 if (inFlight(item.number()).isPresent()) {

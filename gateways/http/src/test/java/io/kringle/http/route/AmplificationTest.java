@@ -42,7 +42,7 @@ class AmplificationTest {
     ReadWindow window = new ReadWindow(4);
     List<CompletableFuture<Response>> begun = new ArrayList<>();
     for (long weight : new long[] {2, 2, 9, 1}) {
-      var unused =
+      var _ =
           window.run(
               Grant.OPEN,
               weight,
@@ -65,7 +65,7 @@ class AmplificationTest {
   @Test
   void aReadThatHangsLosesItsTurn() {
     ReadWindow window = new ReadWindow(1, Optional.of(Duration.ZERO));
-    var unused = window.run(Grant.OPEN, 1, Runnable::run, CompletableFuture::new);
+    var _ = window.run(Grant.OPEN, 1, Runnable::run, CompletableFuture::new);
 
     Response next =
         window

@@ -102,8 +102,7 @@ class StreamWriterTest {
           @Override
           public boolean hasNext() {
             if (writes.incrementAndGet() == 1) {
-              var unused =
-                  loop.schedule(() -> writesInOneTurn.complete(writes.get()), 0, NANOSECONDS);
+              var _ = loop.schedule(() -> writesInOneTurn.complete(writes.get()), 0, NANOSECONDS);
             }
             if (!writesInOneTurn.isDone()) {
               writer.get().wake();
@@ -124,7 +123,7 @@ class StreamWriterTest {
 
       assertThat(Await.join(writesInOneTurn)).isLessThan(10);
     } finally {
-      var unused = loop.shutdownGracefully(0, 0, NANOSECONDS);
+      var _ = loop.shutdownGracefully(0, 0, NANOSECONDS);
     }
   }
 

@@ -197,7 +197,7 @@ final class WorkRoutesTest {
     byte[] large = new byte[256 << 10];
 
     for (int i = 0; i < 8; i++) {
-      var unused = dispatcher.submit(number -> QueuedEvent.of(large), HOUR, HOUR);
+      var _ = dispatcher.submit(number -> QueuedEvent.of(large), HOUR, HOUR);
     }
 
     assertThat(stream.stream().retained()).filteredOn(array -> array.length > 0).hasSize(4);

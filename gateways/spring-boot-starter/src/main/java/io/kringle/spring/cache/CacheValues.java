@@ -82,28 +82,28 @@ record CacheValues(ObjectMapper mapper, AllowedTypes types, Predicate<@Nullable 
   }
 
   private void write(@Nullable Object value, JsonGenerator json) throws IOException {
-    if (value == null) {
-      json.writeNull();
-    } else if (value instanceof List<?> list) {
-      writeContainer("list", list, json);
-    } else if (value instanceof Set<?> set) {
-      writeContainer("set", set, json);
-    } else if (value instanceof Optional<?> optional) {
-      writeContainer("optional", optional.stream().toList(), json);
-    } else if (value instanceof Map<?, ?> map) {
-      writeContainer(
-          Differences.ignoresCase(map) ? "row" : "map",
-          map.entrySet().stream()
-              .<Object>flatMap(entry -> Stream.of(entry.getKey(), entry.getValue()))
-              .toList(),
-          json);
-    } else if (value instanceof Date time
-        && value.getClass().getName().equals("java.sql.Timestamp")) {
-      // Jackson would drop its microseconds. It goes by name, because its module is optional.
-      writeContainer("timestamp", List.of(time.toInstant()), json);
-    } else {
-      writeObject(value, json);
+    switch (value) {
+      case List<?> list -> writeContainer("list", list, json);
+      case Set<?> set -> writeContainer("set", set, json);
+      case Optional<?> optional -> writeContainer("optional", optional.stream().toList(), json);
+      case Map<?, ?> map ->
+          writeContainer(
+              Differences.ignoresCase(map) ? "row" : "map",
+              map.entrySet().stream()
+                  .<Object>flatMap(entry -> Stream.of(entry.getKey(), entry.getValue()))
+                  .toList(),
+              json);
+      case Date time when isTimestamp(time) ->
+          // Jackson would drop its microseconds.
+          writeContainer("timestamp", List.of(time.toInstant()), json);
+      case null -> json.writeNull();
+      default -> writeObject(value, json);
     }
+  }
+
+  /** Goes by the name of the class, because its module is optional. */
+  private static boolean isTimestamp(Object value) {
+    return value.getClass().getName().equals("java.sql.Timestamp");
   }
 
   private static void requireSame(@Nullable Object value, @Nullable Object copy)

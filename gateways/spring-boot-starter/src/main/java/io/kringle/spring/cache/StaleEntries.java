@@ -69,7 +69,7 @@ final class StaleEntries {
         all
             ? Stream.of(onFailure(cache.clear(), this::clear))
             : batch.stream().map(key -> onFailure(cache.invalidate(key), () -> evict(key)));
-    var unused =
+    var _ =
         CompletableFuture.allOf(attempts.toArray(CompletableFuture<?>[]::new))
             .whenComplete((done, thrown) -> endRetry());
   }

@@ -70,14 +70,13 @@ final class HashingCost {
   @SuppressWarnings("IllegalCatch")
   private static Object[] elementsOf(Object value) {
     try {
-      if (value instanceof Collection<?> elements) {
-        return elements.toArray();
-      } else if (value instanceof Map<?, ?> map) {
-        return map.entrySet().toArray();
-      } else if (value instanceof Map.Entry<?, ?> entry) {
-        return new Object[] {entry.getKey(), entry.getValue()};
-      }
-      return new Object[0];
+      return switch (value) {
+        case Collection<?> elements -> elements.toArray();
+        case Map<?, ?> map -> map.entrySet().toArray();
+        case Map.Entry<?, ?> entry -> new Object[] {entry.getKey(), entry.getValue()};
+        default -> new Object[0];
+      };
+
     } catch (RuntimeException incomplete) {
       return new Object[0];
     }

@@ -123,6 +123,8 @@ public final class KringleSession implements Session {
     });
   }
 
+  // Justification: an equal object would not do; it must be the same one.
+  @SuppressWarnings("ReferenceEquality")
   @Override
   public void setAttribute(String name, @Nullable Object value) {
     write(() -> {

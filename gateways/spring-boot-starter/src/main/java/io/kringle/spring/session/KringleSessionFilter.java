@@ -44,7 +44,7 @@ public final class KringleSessionFilter extends SessionRepositoryFilter<KringleS
     CustomizableThreadFactory threads = new CustomizableThreadFactory("kringle-sessions-");
     threads.setDaemon(true);
     timer = Executors.newSingleThreadScheduledExecutor(threads);
-    var unused =
+    var _ =
         timer.scheduleWithFixedDelay(
             () -> inUse.forEach(KringleSessionFilter::keepAlive),
             KEEP_ALIVE_MILLIS,

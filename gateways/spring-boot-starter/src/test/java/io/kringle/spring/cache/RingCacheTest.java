@@ -80,7 +80,7 @@ final class RingCacheTest {
   /** Starts a load of the key on the other node, which ends with the returned future. */
   private CompletableFuture<Object> loadElsewhere(Object key) {
     CompletableFuture<Object> value = new CompletableFuture<>();
-    var unused = other.retrieve(key, () -> value);
+    var _ = other.retrieve(key, () -> value);
     run(1);
     return value;
   }
@@ -210,7 +210,7 @@ final class RingCacheTest {
   @Test
   void aCallThatExceedsTheLoadTimeoutStillGetsItsValue() {
     Cache hasty = manager(1, Map.of("caches.c.load-timeout", "2s")).getCache("c");
-    var unused = loadElsewhere("hangs");
+    var _ = loadElsewhere("hangs");
 
     assertThat(hasty.get("hangs", () -> counted("own"))).isEqualTo("own");
     String slow =

@@ -65,16 +65,13 @@ final class Corpus {
 
   /** Returns the encoded message that a message carries. */
   static Optional<Bytes> body(Message message) {
-    if (message instanceof Hop hop) {
-      return Optional.of(hop.body());
-    } else if (message instanceof Reply reply) {
-      return Optional.of(reply.body());
-    } else if (message instanceof CollectionRequest request) {
-      return Optional.of(request.request());
-    }
-    return message instanceof CollectionReply reply
-        ? Optional.of(reply.answer())
-        : Optional.empty();
+    return switch (message) {
+      case Hop hop -> Optional.of(hop.body());
+      case Reply reply -> Optional.of(reply.body());
+      case CollectionRequest request -> Optional.of(request.request());
+      default ->
+          message instanceof CollectionReply reply ? Optional.of(reply.answer()) : Optional.empty();
+    };
   }
 
   /** Adds a message of an honest node, and the messages inside it. */
@@ -141,17 +138,16 @@ final class Corpus {
   }
 
   private void index(Field field, Object value, boolean isRecent) {
-    if (value instanceof List<?> list) {
-      list.stream().limit(2).forEach(each -> index(field, each, isRecent));
-    } else if (value instanceof Optional<?> optional) {
-      optional.ifPresent(each -> index(field, each, isRecent));
-    } else if (value instanceof Record record && !(value instanceof Id || value instanceof Bytes)) {
-      index(record, isRecent);
-    } else {
-      keep(
-          values.computeIfAbsent(
-              field.name() + value.getClass().getName(), none -> new ArrayList<>()),
-          value);
+    switch (value) {
+      case List<?> list -> list.stream().limit(2).forEach(each -> index(field, each, isRecent));
+      case Optional<?> optional -> optional.ifPresent(each -> index(field, each, isRecent));
+      case Record record when !(value instanceof Id || value instanceof Bytes) ->
+          index(record, isRecent);
+      default ->
+          keep(
+              values.computeIfAbsent(
+                  field.name() + value.getClass().getName(), none -> new ArrayList<>()),
+              value);
     }
   }
 

@@ -30,14 +30,13 @@ record Field(String name, Type type, boolean isAdded, Method accessor) {
 
   /** Returns the values in a record, at every depth, that are neither records nor containers. */
   static Stream<Object> leaves(Object value) {
-    if (value instanceof List<?> list) {
-      return list.stream().flatMap(Field::leaves);
-    } else if (value instanceof Optional<?> optional) {
-      return optional.stream().flatMap(Field::leaves);
-    } else if (value instanceof Record record && !(value instanceof Peer)) {
-      return of(record.getClass()).stream().flatMap(field -> leaves(field.in(record)));
-    }
-    return Stream.of(value);
+    return switch (value) {
+      case List<?> list -> list.stream().flatMap(Field::leaves);
+      case Optional<?> optional -> optional.stream().flatMap(Field::leaves);
+      case Record record when !(value instanceof Peer) ->
+          of(record.getClass()).stream().flatMap(field -> leaves(field.in(record)));
+      default -> Stream.of(value);
+    };
   }
 
   static Field from(RecordComponent component) {

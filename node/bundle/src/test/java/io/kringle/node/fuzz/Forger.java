@@ -212,25 +212,19 @@ final class Forger {
 
   @SuppressWarnings("EnumOrdinal") // Justification: the wire format is the ordinal.
   private static void basic(Output out, Object value) {
-    if (value instanceof Long number) {
-      out.writeVarLong(number, false);
-    } else if (value instanceof Integer number) {
-      out.writeVarInt(number, false);
-    } else if (value instanceof Double number) {
-      out.writeDouble(number);
-    } else if (value instanceof Boolean flag) {
-      out.writeBoolean(flag);
-    } else if (value instanceof String text) {
-      bytes(out, text.getBytes(StandardCharsets.UTF_8));
-    } else if (value instanceof Duration time) {
-      out.writeVarLong(time.toSeconds(), false);
-      out.writeVarInt(time.toNanosPart(), true);
-    } else if (value instanceof Id id) {
-      out.writeBytes(id.toBytes());
-    } else if (value instanceof Bytes content) {
-      bytes(out, content.array());
-    } else {
-      out.writeVarInt(((Enum<?>) value).ordinal(), true);
+    switch (value) {
+      case Long number -> out.writeVarLong(number, false);
+      case Integer number -> out.writeVarInt(number, false);
+      case Double number -> out.writeDouble(number);
+      case Boolean flag -> out.writeBoolean(flag);
+      case String text -> bytes(out, text.getBytes(StandardCharsets.UTF_8));
+      case Duration time -> {
+        out.writeVarLong(time.toSeconds(), false);
+        out.writeVarInt(time.toNanosPart(), true);
+      }
+      case Id id -> out.writeBytes(id.toBytes());
+      case Bytes content -> bytes(out, content.array());
+      default -> out.writeVarInt(((Enum<?>) value).ordinal(), true);
     }
   }
 

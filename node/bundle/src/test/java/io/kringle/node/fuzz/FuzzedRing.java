@@ -118,7 +118,7 @@ final class FuzzedRing {
         peer,
         world -> {
           attackers.add(new HostileClient(world, peer, corpus, random, id(GATEKEEPER)));
-          return attackers.get(attackers.size() - 1);
+          return attackers.getLast();
         });
   }
 

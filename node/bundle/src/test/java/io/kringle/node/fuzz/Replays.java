@@ -91,25 +91,23 @@ final class Replays {
 
   private Object copy(Object value, UnaryOperator<String> rename)
       throws ReflectiveOperationException {
-    if (value instanceof String name) {
-      return name.isEmpty() ? name : rename.apply(name);
-    } else if (value instanceof Peer peer) {
-      return peer.isClient() ? self : peer;
-    } else if (value instanceof Id || value instanceof Bytes) {
-      return corpus.isHonestClient(value) ? self.id() : value;
-    } else if (value instanceof OpId op) {
+    return switch (value) {
+      case String name -> name.isEmpty() ? name : rename.apply(name);
+      case Peer peer -> peer.isClient() ? self : peer;
+      case Id _, Bytes _ -> corpus.isHonestClient(value) ? self.id() : value;
       // A leader would take the original for a retry.
-      return new OpId(++sessions, op.counter());
-    } else if (value instanceof Optional<?> optional && optional.isPresent()) {
-      return Optional.of(copy(optional.get(), rename));
-    } else if (value instanceof List<?> list) {
-      List<Object> copies = new ArrayList<>();
-      for (Object each : list) {
-        copies.add(copy(each, rename));
+      case OpId op -> new OpId(++sessions, op.counter());
+      case Optional<?> optional when optional.isPresent() ->
+          Optional.of(copy(optional.get(), rename));
+      case List<?> list -> {
+        List<Object> copies = new ArrayList<>();
+        for (Object each : list) {
+          copies.add(copy(each, rename));
+        }
+        yield copies;
       }
-      return copies;
-    }
-    return value instanceof Record record ? copyFields(record, rename) : value;
+      default -> value instanceof Record record ? copyFields(record, rename) : value;
+    };
   }
 
   private Object copyFields(Record record, UnaryOperator<String> rename)

@@ -207,7 +207,7 @@ record NamedOperations(Operations table) {
         new Flow.Subscriber<TopicEvent>() {
           @Override
           public void onSubscribe(Flow.Subscription subscription) {
-            var unused = first.thenRun(subscription::cancel);
+            var _ = first.thenRun(subscription::cancel);
             subscription.request(1);
           }
 

@@ -132,7 +132,7 @@ final class SpaceSharesOfTokensTest {
   void theEffectsOfAnEntityCountForItsHost(String via, String command) {
     EntityType<String, String> type = EntityType.of("orders", String.class, String.class);
     Kringle host = via.equals("client") ? guarded.client(GREEDY) : guarded.member();
-    var unused =
+    var _ =
         host.feature(GatewayCallers.class)
             .begin(GREEDY.label(), List.of(GatewayCallers.hosting("orders")));
     host.entities()

@@ -124,7 +124,7 @@ final class ThreadProbe {
         completed.add(name);
         check("a callback of " + name);
       });
-      var unused =
+      var _ =
           CompletableFuture.allOf(future.toCompletableFuture())
               .whenComplete((value, failure) -> check("allOf of " + name));
       future

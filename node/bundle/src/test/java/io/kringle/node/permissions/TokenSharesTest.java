@@ -193,7 +193,7 @@ final class TokenSharesTest {
     // Each client has the same maximum as the member.
     for (Kringle client : List.of(guarded.client(GREEDY), guarded.client(GREEDY))) {
       for (int i = 0; i < 10; i++) {
-        var unused = consume.apply(client, client.id() + i);
+        var _ = consume.apply(client, client.id() + i);
       }
     }
     guarded.run(Duration.ofSeconds(2));

@@ -24,6 +24,8 @@ public final class AkkaLogs extends AbstractActor {
         .build();
   }
 
+  // Justification: an equal object would not do; it must be the same one.
+  @SuppressWarnings("ReferenceEquality")
   private static void log(Level level, Logging.LogEvent event, @Nullable Throwable cause) {
     Logs.get(event.logClass())
         .atLevel(level)

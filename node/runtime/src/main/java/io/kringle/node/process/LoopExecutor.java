@@ -65,7 +65,7 @@ final class LoopExecutor extends ExecutorServiceConfigurator {
     @Override
     public void execute(Runnable task) {
       if (loop.inEventLoop() && isRunning) {
-        var unused = loop.schedule(() -> run(task), 0, TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(() -> run(task), 0, TimeUnit.NANOSECONDS);
       } else {
         loop.execute(() -> run(task));
       }

@@ -189,7 +189,7 @@ public final class NodeBuilder implements KringleBuilder {
           .own(
               started.whenCompleteAsync((joined, failure) -> {}, HandlerThreads.start()),
               unwanted -> {
-                var unused = unwanted.stop();
+                var _ = unwanted.stop();
               },
               node::cancelStart);
     } catch (KringleException refused) {

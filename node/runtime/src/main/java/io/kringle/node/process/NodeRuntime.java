@@ -62,7 +62,7 @@ final class NodeRuntime {
   /** Repeats a check that must also run while the event loop is blocked. It must not block. */
   void repeatOffLoop(Duration interval, Runnable check) {
     long every = interval.toNanos();
-    var unused = watcher.scheduleAtFixedRate(check, every, every, TimeUnit.NANOSECONDS);
+    var _ = watcher.scheduleAtFixedRate(check, every, every, TimeUnit.NANOSECONDS);
   }
 
   /** Returns the recorder of fsync durations, in nanoseconds, which outlives restarts. */

@@ -239,7 +239,7 @@ final class ProcessNode implements NodeInstance {
                 self -> {
                   ActorWorld world =
                       new ActorWorld(self, runtime.loop(), random, bound, runtime.timeOfDay());
-                  var unused = world.closed().thenAccept(lastStep::complete);
+                  var _ = world.closed().thenAccept(lastStep::complete);
                   return world;
                 },
                 world -> assemble(world, bound),

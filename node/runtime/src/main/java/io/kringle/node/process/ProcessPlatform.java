@@ -93,7 +93,7 @@ final class ProcessPlatform implements Platform {
     @Override
     public void set(Duration delay, Runnable task) {
       if (!runtime.loop().isShuttingDown()) {
-        var unused = runtime.loop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = runtime.loop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
       }
     }
 

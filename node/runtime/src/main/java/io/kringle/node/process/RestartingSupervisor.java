@@ -226,6 +226,8 @@ final class RestartingSupervisor implements Supervisor {
   }
 
   /** Called on the node's event loop. */
+  // Justification: an equal object would not do; it must be the same one.
+  @SuppressWarnings("ReferenceEquality")
   private void stepFailed(Throwable thrown, CompletableFuture<Id> joined) {
     boolean whileJoining = joined.completeExceptionally(thrown);
     if (!whileJoining) {
@@ -241,7 +243,7 @@ final class RestartingSupervisor implements Supervisor {
   /** If a task fails, as on a full disk, the node has no instance and ends. */
   private synchronized void onOwnThread(Runnable task) {
     if (!thread.isShutdown()) {
-      var unused =
+      var _ =
           CompletableFuture.runAsync(task, thread)
               .whenComplete((done, failure) -> {
                 if (failure instanceof CompletionException failed) {
@@ -251,6 +253,8 @@ final class RestartingSupervisor implements Supervisor {
     }
   }
 
+  // Justification: an equal object would not do; it must be the same one.
+  @SuppressWarnings("ReferenceEquality")
   @Override
   public CompletionStage<Void> restart(Runnable between) {
     CompletableFuture<Void> joined = new CompletableFuture<>();
@@ -266,6 +270,8 @@ final class RestartingSupervisor implements Supervisor {
     return joined;
   }
 
+  // Justification: an equal object would not do; it must be the same one.
+  @SuppressWarnings("ReferenceEquality")
   private void end(NodeInstance old, NodeInstance.Ending ending) {
     if (stopping || old != current || outage.isPresent()) {
       return;

@@ -19,7 +19,7 @@ record SystemResolver(Executor steps) implements HostResolver {
 
   @Override
   public void resolve(Endpoint name, Consumer<Result<List<Endpoint>>> done) {
-    var unused =
+    var _ =
         NameLookups.SYSTEM
             .lookUp(name.host())
             .thenAccept(answer ->

@@ -75,7 +75,7 @@ final class StorageSalvageTest {
     try (Stream<Path> files = Files.list(directory.records())) {
       return files
           .filter(file -> file.toString().endsWith(".sst"))
-          .sorted(Comparator.comparing(file -> -file.toFile().length()))
+          .sorted(Comparator.comparingLong(file -> -file.toFile().length()))
           .toList();
     }
   }

@@ -47,7 +47,7 @@ final class BlockedLogTest {
     }
 
     private static void makeNettyWarn() {
-      var unused =
+      var _ =
           ImmediateEventExecutor.INSTANCE
               .newPromise()
               .addListener(done -> {

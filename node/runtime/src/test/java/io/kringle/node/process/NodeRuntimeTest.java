@@ -23,7 +23,7 @@ final class NodeRuntimeTest {
           runtime.spawn(
               Behaviors.receive((context, step) -> {
                 if (steps.incrementAndGet() == 1) {
-                  var unused =
+                  var _ =
                       runtime
                           .loop()
                           .schedule(() -> firedAfter.complete(steps.get()), 20, MILLISECONDS);

@@ -383,6 +383,8 @@ public final class CallQueue {
   }
 
   /** Runs a task in a step of the node, unless the given stack has been replaced by then. */
+  // Justification: an equal object would not do; it must be the same one.
+  @SuppressWarnings("ReferenceEquality")
   public void enter(ProtocolStack asked, Runnable task) {
     prepare(stack -> {
       if (stack == asked) {
@@ -397,6 +399,8 @@ public final class CallQueue {
     expect();
   }
 
+  // Justification: an equal object would not do; it must be the same one.
+  @SuppressWarnings("ReferenceEquality")
   private void expect() {
     Mailbox target = node;
     if (target != null && expected.get() != target && expected.getAndSet(target) != target) {
@@ -465,7 +469,7 @@ public final class CallQueue {
 
   private void failEntered(String message) {
     while (!entered.isEmpty()) {
-      QueuedCall<?> call = entered.get(entered.size() - 1);
+      QueuedCall<?> call = entered.getLast();
       call.leave();
       call.fail(KringleException.Kind.OUTCOME_UNKNOWN, message);
     }

@@ -33,6 +33,8 @@ public record Envelope(Headers headers, Bytes annotation, byte[] payload) {
   private static final int MIN_SHARED_BYTES = 1_024;
 
   /** By the identity of the stored array, since a message may go to a thousand subscribers. */
+  // Justification: the keys are meant to be compared by identity.
+  @SuppressWarnings("UndefinedEquals")
   private static final Map<byte[], WeakReference<byte[]>> PAYLOADS =
       Collections.synchronizedMap(new WeakHashMap<>());
 

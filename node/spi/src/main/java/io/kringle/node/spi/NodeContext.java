@@ -57,7 +57,7 @@ public record NodeContext(
 
   /** Runs a task in a step of the node, whatever the call limit; see {@link CallQueue#cleanUp}. */
   public void inStep(Consumer<ProtocolStack> task) {
-    var unused =
+    var _ =
         calls.cleanUp((stack, done) -> {
           task.accept(stack);
           done.accept(Result.ok(true));

@@ -166,7 +166,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
   }
 
   static <T> void observe(CompletionStage<T> stage, BiConsumer<T, Throwable> observer) {
-    var unused =
+    var _ =
         stage instanceof NodeFuture<T> own ? own.observed(observer) : stage.whenComplete(observer);
   }
 

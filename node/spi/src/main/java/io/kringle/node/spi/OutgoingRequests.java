@@ -71,7 +71,7 @@ public final class OutgoingRequests {
             exception,
             (stack, done) -> {
               Runnable withdraw = sender.send(stack, done);
-              var unused =
+              var _ =
                   isCancelled.thenAccept(is -> {
                     if (is) {
                       calls.enter(stack, withdraw);
@@ -79,7 +79,7 @@ public final class OutgoingRequests {
                   });
             });
     calls.whenCancelled(result, () -> isCancelled.complete(true));
-    var unused =
+    var _ =
         result
             .onLoop()
             .whenComplete((value, failure) -> {

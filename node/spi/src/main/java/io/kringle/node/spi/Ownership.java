@@ -55,6 +55,8 @@ sealed interface Ownership {
       unreleased.set(value);
     }
 
+    // Justification: an equal object would not do; it must be the same one.
+    @SuppressWarnings("ReferenceEquality")
     boolean isResultOf(CompletableFuture<?> stage) {
       return stage == future;
     }
@@ -95,6 +97,8 @@ sealed interface Ownership {
     }
 
     /** Releases the resource if it is the given result, which nobody will receive. */
+    // Justification: an equal object would not do; it must be the same one.
+    @SuppressWarnings("ReferenceEquality")
     void discard(@Nullable Object result) {
       T value = unreleased.get();
       if (value != null

@@ -128,46 +128,46 @@ final class StorageModel {
     RecordKey place = place();
     Bytes value = value();
     String indexed = key();
-    switch (kind) {
+    return switch (kind) {
       case 0 -> {
         metas.put(arc, value);
-        return batch -> batch.putMeta(arc, value);
+        yield batch -> batch.putMeta(arc, value);
       }
       case 1 -> {
         metas.remove(arc);
-        return batch -> batch.removeMeta(arc);
+        yield batch -> batch.removeMeta(arc);
       }
       case 2, 3, 4 -> {
         logs.get((int) arc).put(index, value);
-        return batch -> batch.putLog(arc, index, value);
+        yield batch -> batch.putLog(arc, index, value);
       }
       case 5 -> {
         long last = index + random.nextInt(5);
         logs.get((int) arc).subMap(index, true, last, true).clear();
-        return batch -> batch.removeLog(arc, index, last);
+        yield batch -> batch.removeLog(arc, index, last);
       }
       case 6 -> {
         records.remove(place);
-        return batch -> batch.removeRecord(place.id(), place.key());
+        yield batch -> batch.removeRecord(place.id(), place.key());
       }
       case 7 -> {
         keys.add(indexed);
-        return batch -> batch.putKey(indexed, 0);
+        yield batch -> batch.putKey(indexed, 0);
       }
       case 8 -> {
         keys.remove(indexed);
-        return batch -> batch.removeKey(indexed);
+        yield batch -> batch.removeKey(indexed);
       }
       case LOG_KINDS + REPLAYABLE_KINDS -> {
         Arc range = arc();
         records.keySet().removeIf(key -> range.contains(key.id()));
-        return batch -> batch.removeRecords(range);
+        yield batch -> batch.removeRecords(range);
       }
       default -> {
         records.put(place, value);
-        return batch -> batch.putRecord(place.id(), place.key(), value);
+        yield batch -> batch.putRecord(place.id(), place.key(), value);
       }
-    }
+    };
   }
 
   private void check(ArcStorage storage, String when) {

@@ -76,7 +76,7 @@ final class LogScan {
   /** Scans the newest write-ahead log of a directory. */
   static Optional<Flaw> scanLast(Path directory) throws IOException {
     List<Path> logs = logs(directory);
-    return logs.isEmpty() ? Optional.empty() : scan(logs.get(logs.size() - 1));
+    return logs.isEmpty() ? Optional.empty() : scan(logs.getLast());
   }
 
   /** Returns the first flaw in the write-ahead logs of a directory, except for a torn tail. */

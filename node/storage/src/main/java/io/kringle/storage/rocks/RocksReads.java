@@ -183,7 +183,7 @@ final class RocksReads implements AutoCloseable {
             return left[0] > 0;
           };
       Load load = new Load(1, Set.of(), () -> isReadingAhead = false);
-      load.start(unused -> load.visit(table, span, visitor));
+      load.start(_ -> load.visit(table, span, visitor));
     }
   }
 

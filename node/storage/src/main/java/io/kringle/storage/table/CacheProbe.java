@@ -51,7 +51,7 @@ public final class CacheProbe implements StorageReader {
       return read.apply(cache);
     } catch (CacheMiss miss) {
       missed(disk -> {
-        T unused = read.apply(disk);
+        var _ = read.apply(disk);
       });
       return nothing;
     }

@@ -47,7 +47,7 @@ public final class RecordScan {
       return spans;
     }
     if (!arc.contains(after.get().id())) {
-      return List.of();
+      return new ArrayList<>();
     }
     Bytes position = Keys.record(after.get().id(), after.get().key());
     boolean pastTheFirst = Keys.ORDER.compare(position, spans.get(0).from()) < 0;

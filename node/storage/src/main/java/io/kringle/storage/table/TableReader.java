@@ -22,7 +22,7 @@ public abstract class TableReader implements StorageReader {
   @Override
   public final List<LogEntry> log(long arc, long first, long last, int maxBytes) {
     if (first > last) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<LogEntry> entries = new ArrayList<>();
     ByteBudget budget = new ByteBudget(maxBytes);

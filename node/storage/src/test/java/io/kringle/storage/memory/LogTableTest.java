@@ -18,7 +18,7 @@ import net.jqwik.api.Tuple;
 /** Pages of logs have the rows that a tree would have, whatever is done to them. */
 final class LogTableTest {
   /** Something that is done to both. */
-  private interface Step {
+  interface Step {
     void apply(MemoryTable table);
   }
 

@@ -285,7 +285,7 @@ final class RocksStorageTest extends StorageContract {
       batch.putRecord(Id.ofKey("k" + i), "k" + i, Bytes.of(new byte[512 << 10]));
       storage.commit(batch, told::add);
     }
-    Result<Void> first = told.get(told.size() - 1);
+    Result<Void> first = told.getLast();
     assertThat(first).isInstanceOf(Result.Failed.class);
     assertThat(first.toString()).contains("storage: " + directory);
 

@@ -23,7 +23,7 @@ final class HostsFile {
     try {
       lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
     } catch (IOException unreadable) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<InetAddress> found = new ArrayList<>();
     for (String line : lines) {

@@ -109,7 +109,8 @@ final class ConnectionQuota {
             .collect(groupingBy(Source::of, LinkedHashMap::new, toList()));
     int all = greeting.values().stream().mapToInt(List::size).sum();
     if (all >= config.limits().maxHandshakes()) {
-      List<Connection> most = Collections.max(greeting.values(), Comparator.comparing(List::size));
+      List<Connection> most =
+          Collections.max(greeting.values(), Comparator.comparingInt(List::size));
       most.get(0)
           .handshake
           .refuse(
@@ -189,9 +190,9 @@ final class ConnectionQuota {
     int own = byToken.getOrDefault(grant.id(), List.of()).size();
     Optional<Connection> newest =
         byToken.values().stream()
-            .max(Comparator.comparing(List::size))
+            .max(Comparator.comparingInt(List::size))
             .filter(most -> most.size() > own + 1)
-            .map(most -> most.get(most.size() - 1));
+            .map(most -> most.getLast());
     newest.ifPresent(retire);
     return newest.isPresent();
   }

@@ -244,20 +244,15 @@ final class Connections implements ConnectionListener {
   /** {@inheritDoc} Those that are not the transport's own go to the node. */
   @Override
   public void received(Peer from, Grant grant, Message message) {
-    if (message instanceof LivenessProbe) {
-      links.sendOwn(from, new LivenessReply());
-    } else if (message instanceof LivenessReply) {
-      links.current(from.id()).ifPresent(duplicates::onAlive);
-    } else if (message instanceof DuplicateRefused refused) {
-      refusedAsDuplicate(from, refused);
-    } else if (message instanceof RevocationsKnown known) {
-      links.revocations.compare(known, reply -> links.sendOwn(from, reply));
-    } else if (message instanceof CertificatesRevoked revoked) {
-      links.revocations.learn(from, revoked);
-    } else if (message instanceof UnknownMessage unknown) {
-      sentUnknown(from, unknown.number());
-    } else {
-      context.inbound().received(from, grant, message);
+    switch (message) {
+      case LivenessProbe _ -> links.sendOwn(from, new LivenessReply());
+      case LivenessReply _ -> links.current(from.id()).ifPresent(duplicates::onAlive);
+      case DuplicateRefused refused -> refusedAsDuplicate(from, refused);
+      case RevocationsKnown known ->
+          links.revocations.compare(known, reply -> links.sendOwn(from, reply));
+      case CertificatesRevoked revoked -> links.revocations.learn(from, revoked);
+      case UnknownMessage unknown -> sentUnknown(from, unknown.number());
+      default -> context.inbound().received(from, grant, message);
     }
   }
 

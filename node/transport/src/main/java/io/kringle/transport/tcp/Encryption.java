@@ -69,9 +69,7 @@ final class Encryption {
   private SslHandler tls(SSLEngine engine) {
     SslHandler tls =
         new SslHandler(engine, signatures) {
-          /**
-           * Ignores errors after a close: the peer may be gone before its signature is verified.
-           */
+          // Ignores errors after a close: the peer may be gone before its signature is verified.
           @Override
           public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) throws Exception {
             if (ctx.channel().isActive()) {

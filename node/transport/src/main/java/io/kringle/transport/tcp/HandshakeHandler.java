@@ -148,29 +148,31 @@ final class HandshakeHandler {
   }
 
   private void greeted(Greeting greeting) throws HandshakeException {
-    if (greeting instanceof Hello hello) {
-      introduced(hello);
-    } else if (greeting instanceof Greeting.Token token) {
-      tokens.receive(token);
-    } else if (greeting instanceof Greeting.TokenRejected rejection) {
-      // The owner of the token decides whether the node ends: the token may have been replaced.
-      tokens.rejected(rejection.reason());
-      fail(new ConnectionEnd.Broken("refused by the other side: " + rejection.reason()));
-      channel().close();
-    } else if (greeting instanceof Greeting.SideHello request && connection.isDialled()) {
-      refuse("unexpected greeting: a side connection of '" + request.protocol() + "'");
-    } else if (greeting instanceof Greeting.SideHello request) {
-      side = Optional.of(request.protocol());
-      connection.divertToSide();
-      introduced(request.hello());
-    } else {
-      Greeting refusal = proof.withoutEvidence(greeting);
-      fail(
-          proof
-              .objection()
-              .<ConnectionEnd>map(ConnectionEnd.Untrusted::new)
-              .orElseGet(() -> ConnectionEnd.refusedBy(refusal)));
-      channel().close();
+    switch (greeting) {
+      case Hello hello -> introduced(hello);
+      case Greeting.Token token -> tokens.receive(token);
+      case Greeting.TokenRejected rejection -> {
+        // The owner of the token decides whether the node ends: the token may have been replaced.
+        tokens.rejected(rejection.reason());
+        fail(new ConnectionEnd.Broken("refused by the other side: " + rejection.reason()));
+        channel().close();
+      }
+      case Greeting.SideHello request when connection.isDialled() ->
+          refuse("unexpected greeting: a side connection of '" + request.protocol() + "'");
+      case Greeting.SideHello request -> {
+        side = Optional.of(request.protocol());
+        connection.divertToSide();
+        introduced(request.hello());
+      }
+      default -> {
+        Greeting refusal = proof.withoutEvidence(greeting);
+        fail(
+            proof
+                .objection()
+                .<ConnectionEnd>map(ConnectionEnd.Untrusted::new)
+                .orElseGet(() -> ConnectionEnd.refusedBy(refusal)));
+        channel().close();
+      }
     }
   }
 

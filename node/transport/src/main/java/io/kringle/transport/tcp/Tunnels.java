@@ -144,7 +144,7 @@ final class Tunnels {
                   FIRST_CHECK.toNanos(),
                   CHECK_INTERVAL.toNanos(),
                   TimeUnit.NANOSECONDS);
-      var unused = connection.channel().closeFuture().addListener(down -> checks.cancel(false));
+      var _ = connection.channel().closeFuture().addListener(down -> checks.cancel(false));
     }
   }
 

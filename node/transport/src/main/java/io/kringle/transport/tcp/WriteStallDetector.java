@@ -30,6 +30,8 @@ final class WriteStallDetector {
    * Returns since when pending data has made no progress; {@code now} if none is pending, or it has
    * progressed since the last call.
    */
+  // Justification: an equal object would not do; it must be the same one.
+  @SuppressWarnings("ReferenceEquality")
   long stuckSince(Channel channel, long now) {
     ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
     boolean waits = waiting != null && !waiting.isEmpty();

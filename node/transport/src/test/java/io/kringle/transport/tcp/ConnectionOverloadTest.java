@@ -82,7 +82,7 @@ class ConnectionOverloadTest {
             false, 1, 1, 0, id(number), 1, number, 1, Optional.empty(), Optional.empty(), NOWHERE));
     hello.readBytes(socket.getOutputStream(), hello.readableBytes());
     socket.setSoTimeout((int) TestNode.TIMEOUT.toMillis());
-    int unused = socket.getInputStream().read();
+    var _ = socket.getInputStream().read();
     return socket;
   }
 
@@ -216,7 +216,7 @@ class ConnectionOverloadTest {
       return !peer.declined.isEmpty();
     });
 
-    TestNode declined = peers.get(peers.size() - 1);
+    TestNode declined = peers.getLast();
     assertThat(declined.declined).containsExactly(new Numbered(2));
     assertThat(full.received).doesNotContain(new Received(declined.self(), new Numbered(2)));
     assertThat(declined.unreachable).isEmpty();

@@ -86,7 +86,7 @@ class SideConnectionsTest {
       return new SimpleChannelInboundHandler<ByteBuf>() {
         @Override
         public void handlerAdded(ChannelHandlerContext ctx) {
-          var unused = ctx.writeAndFlush(Unpooled.copiedBuffer(name, UTF_8));
+          var _ = ctx.writeAndFlush(Unpooled.copiedBuffer(name, UTF_8));
         }
 
         @Override
@@ -157,7 +157,7 @@ class SideConnectionsTest {
 
     Channel channel = a.dial(b);
     String large = "x".repeat(1 << 20);
-    var unused = channel.writeAndFlush(Unpooled.copiedBuffer(large, UTF_8));
+    var _ = channel.writeAndFlush(Unpooled.copiedBuffer(large, UTF_8));
 
     eventually(() -> b.received.length() > large.length() && a.received.length() > 0);
     assertThat(a.received).hasToString("b");

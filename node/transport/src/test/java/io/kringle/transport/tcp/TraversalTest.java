@@ -228,7 +228,7 @@ class TraversalTest {
     b.sides.register(protocol);
 
     var dialled = a.sides.dial(protocol, b.self(), new ChannelInboundHandlerAdapter());
-    var unused = await(dialled.toCompletableFuture()).writeAndFlush(Unpooled.buffer().writeByte(7));
+    var _ = await(dialled.toCompletableFuture()).writeAndFlush(Unpooled.buffer().writeByte(7));
 
     assertThat(await(arrived)).isEqualTo((byte) 7);
   }

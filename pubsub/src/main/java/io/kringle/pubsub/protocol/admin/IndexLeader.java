@@ -121,7 +121,7 @@ record IndexLeader(ServiceContext context, Runnable onGroupUpdate) implements Se
       if (items.isEmpty() || matching.size() < items.size()) {
         break;
       }
-      after = items.get(items.size() - 1).key();
+      after = items.getLast().key();
     }
     return found;
   }

@@ -103,16 +103,15 @@ final class TopicCursor {
   void seek(Start from, OptionalInt readIn, long last, Runnable positioned) {
     missedFrom = NONE;
     page.close();
-    if (from instanceof Start.Now) {
-      next = last + 1;
-      enter(log.epochs());
-      positioned.run();
-    } else if (from instanceof Start.After after) {
-      seekAfter(Optional.of(after.sequence()), readIn, positioned);
-    } else if (from instanceof Start.Resume after) {
-      seekAfter(Optional.of(after.sequence()), readIn, positioned);
-    } else {
-      seekAfter(Optional.empty(), readIn, positioned);
+    switch (from) {
+      case Start.Now _ -> {
+        next = last + 1;
+        enter(log.epochs());
+        positioned.run();
+      }
+      case Start.After after -> seekAfter(Optional.of(after.sequence()), readIn, positioned);
+      case Start.Resume after -> seekAfter(Optional.of(after.sequence()), readIn, positioned);
+      default -> seekAfter(Optional.empty(), readIn, positioned);
     }
   }
 

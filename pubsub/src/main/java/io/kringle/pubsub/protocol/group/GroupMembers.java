@@ -51,7 +51,7 @@ final class GroupMembers {
   /** Returns the sender of a report; empty if this report or a later one has arrived before. */
   Optional<Member> heard(MemberReport report) {
     Key key = key(report);
-    Member member = members.computeIfAbsent(key, unused -> new Member(key));
+    Member member = members.computeIfAbsent(key, _ -> new Member(key));
     if (member.node != null && report.serial() <= member.serial) {
       return Optional.empty();
     }

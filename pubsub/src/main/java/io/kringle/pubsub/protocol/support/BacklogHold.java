@@ -223,7 +223,7 @@ public final class BacklogHold {
     if (isObsolete(released)) {
       WriteBatch batch = context.items().batch();
       batch.remove(HoldState.KEY);
-      var unused = context.items().change(batch);
+      var _ = context.items().change(batch);
     }
   }
 

@@ -212,7 +212,7 @@ final class TopicFlow {
         log.hasBegun() && pull.after() >= history.base() && pull.after() < log.last();
     if (remembers) {
       List<NumberedMessage> found = history.after(pull.after(), PULL_BYTES);
-      boolean more = found.get(found.size() - 1).sequence() < log.last();
+      boolean more = found.getLast().sequence() < log.last();
       context.world().send(pull.requester(), new FetchResponse(name, pull.after(), found, more));
     } else if (isRoot) {
       context.ledgers().prefetchLocal(key, pull.after(), () -> respondFromLedger(pull));
@@ -232,7 +232,7 @@ final class TopicFlow {
 
   private FetchResponse toResponse(Ledgers.Page page) {
     List<NumberedMessage> found = page.items().stream().map(TopicFlow::numbered).toList();
-    boolean more = !found.isEmpty() && found.get(found.size() - 1).sequence() < page.last();
+    boolean more = !found.isEmpty() && found.getLast().sequence() < page.last();
     return new FetchResponse(name, page.first() - 1, found, more);
   }
 

@@ -114,7 +114,7 @@ public final class TopicNode {
   /** Returns the nodes from the root to this node; empty while disconnected. */
   private List<Id> path() {
     if (!isConnected()) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<Id> path = new ArrayList<>(up.path());
     path.add(context.self().id());

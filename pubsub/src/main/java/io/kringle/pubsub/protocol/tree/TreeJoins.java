@@ -41,7 +41,7 @@ public record TreeJoins(TopicsContext context, TopicTable topics) {
 
   /** Handles a join that goes no further than this node. */
   public void admit(JoinTree join, int depth) {
-    var unused = admit(join, depth, true);
+    var _ = admit(join, depth, true);
   }
 
   /** Adopts the child if this node may, and returns whether it did. */

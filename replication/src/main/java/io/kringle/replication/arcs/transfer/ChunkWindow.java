@@ -47,7 +47,7 @@ final class ChunkWindow {
       Optional<Id> damaged) {
 
     Optional<String> end() {
-      return rows.isEmpty() ? after : Optional.of(rows.get(rows.size() - 1).key());
+      return rows.isEmpty() ? after : Optional.of(rows.getLast().key());
     }
   }
 

@@ -103,12 +103,11 @@ final class OutdatedRecords {
 
   private boolean isCovered(RecordKey own, SnapshotMessage.Chunk chunk) {
     List<SnapshotMessage.Item> items = chunk.records();
-    return chunk.last()
-        || !own.follows(StorageKeys.of(items.get(items.size() - 1).key()), replica.range());
+    return chunk.last() || !own.follows(StorageKeys.of(items.getLast().key()), replica.range());
   }
 
   boolean isReading() {
-    return reading != Timer.NONE;
+    return !reading.equals(Timer.NONE);
   }
 
   /** Lists the next records in the background. */

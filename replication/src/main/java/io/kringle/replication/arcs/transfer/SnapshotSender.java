@@ -187,7 +187,7 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
   }
 
   private void readAhead() {
-    if (reading != Timer.NONE || !window.wantsMore()) {
+    if (!reading.equals(Timer.NONE) || !window.wantsMore()) {
       return;
     }
     Arc range = arc;

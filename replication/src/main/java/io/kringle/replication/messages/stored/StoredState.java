@@ -229,16 +229,13 @@ public record StoredState(
 
   /** Returns the outcome that a write with this condition would have now. */
   WriteOutcome evaluate(WriteCondition condition, ArcMarks marks) {
-    boolean met;
-    if (condition instanceof WriteCondition.AtVersion at) {
-      met = at.version() == version;
-    } else if (condition instanceof WriteCondition.Absent) {
-      met = value.isEmpty();
-    } else if (condition instanceof WriteCondition.Present) {
-      met = value.isPresent();
-    } else {
-      met = true;
-    }
+    boolean met =
+        switch (condition) {
+          case WriteCondition.AtVersion at -> at.version() == version;
+          case WriteCondition.Absent _ -> value.isEmpty();
+          case WriteCondition.Present _ -> value.isPresent();
+          default -> true;
+        };
     return met
         ? new Written(after(marks.lastVersion(version)), value.isEmpty())
         : new WriteOutcome.Conflict(version, value.isPresent());

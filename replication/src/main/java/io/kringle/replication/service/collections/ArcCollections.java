@@ -341,7 +341,7 @@ public final class ArcCollections {
       Optional<Stored> opened = RecordChecksum.open(replica.node.codec, stored.record());
       if (opened.isEmpty()) {
         damaged(collection);
-        return List.of();
+        return new ArrayList<>();
       }
       Optional<String> key = StorageKeys.keyOnCollection(stored.key());
       if (key.isPresent() && opened.get() instanceof CollectionItem item) {

@@ -139,7 +139,7 @@ final class CollectionEraser {
         isEmpty = true;
         service.append(collection, List.of(), List.of(MARKER));
       } else {
-        cursor = keys.get(keys.size() - 1);
+        cursor = keys.getLast();
         service.append(
             collection, List.of(), keys.stream().filter(k -> !staying.contains(k)).toList());
       }

@@ -86,7 +86,7 @@ final class MembershipChangerTest {
       }
       leadership.reconcile();
       String now = describe(here.replica.configuration());
-      if (changes.isEmpty() || !changes.get(changes.size() - 1).equals(now)) {
+      if (changes.isEmpty() || !changes.getLast().equals(now)) {
         changes.add(now);
       }
     }

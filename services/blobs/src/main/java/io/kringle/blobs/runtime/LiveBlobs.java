@@ -138,7 +138,7 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
 
   @Override
   public void reportCopies() {
-    var unused =
+    var _ =
         calls.read(stack -> {
           stack.layer(BlobsLayer.class).reportChanges();
           return true;
@@ -426,7 +426,7 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
       Executor steps = task -> calls.enter(stack, task);
       stack.layer(BlobsLayer.class).attach(new EngineStore(installed.get(), steps));
       // A node that ends by a failure does not close its features.
-      var unused = context.node().ended().whenComplete((ended, failure) -> close());
+      var _ = context.node().ended().whenComplete((ended, failure) -> close());
     }
   }
 

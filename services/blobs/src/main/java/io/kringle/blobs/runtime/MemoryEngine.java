@@ -210,7 +210,7 @@ public final class MemoryEngine implements BlobEngine {
   }
 
   private void afterAnnouncing(BlobId id, boolean isComplete, Consumer<List<Peer>> transfer) {
-    var unused =
+    var _ =
         tracker
             .announce(id, isComplete)
             .thenAccept(peers -> node.clock().after(transferTime, () -> transfer.accept(peers)));

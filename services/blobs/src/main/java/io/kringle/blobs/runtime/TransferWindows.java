@@ -32,7 +32,7 @@ record TransferWindows(CallQueue calls, Duration maxWait) {
             new Lane(name, null, maxWait, true),
             (stack, done) -> {
               hasBegun.set(true);
-              var unused =
+              var _ =
                   CompletableFuture.completedFuture(transfer)
                       .thenCompose(Supplier::get)
                       .whenComplete((value, failure) -> {
@@ -47,7 +47,7 @@ record TransferWindows(CallQueue calls, Duration maxWait) {
             });
     CompletableFuture<Boolean> waiting =
         place.onLoop().thenApply(ended -> ended).toCompletableFuture();
-    var unused =
+    var _ =
         place
             .onLoop()
             .exceptionally(failure -> !hasBegun.get() && result.completeExceptionally(failure));

@@ -61,7 +61,7 @@ class BlobCatalogTest extends BlobRing {
   void aPutWhoseOriginDiesIsNeverVisibleAndLeavesNothing() {
     start(5, 3);
     int origin = (catalogLeader("a") + 1) % 5;
-    var unused = at(origin).put(Path.of("a"));
+    var _ = at(origin).put(Path.of("a"));
     run(1);
     ring.crash(origin);
     assertThat(nodes(node -> !disk(node).files.isEmpty())).hasSizeGreaterThan(1);

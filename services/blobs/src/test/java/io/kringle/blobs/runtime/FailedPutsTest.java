@@ -25,7 +25,7 @@ class FailedPutsTest extends BlobRing {
     int leader = catalogLeader("a");
     int origin = (leader + 1) % 3;
     int holder = (leader + 2) % 3;
-    var unused = at(origin).put(Path.of("a"));
+    var _ = at(origin).put(Path.of("a"));
     ring.await(() -> disk(holder).hasDurable(ID), LIMIT);
 
     List<Integer> crashed =

@@ -53,7 +53,7 @@ class PutsDuringRestartsTest extends BlobRing {
     List<BlobInfo> blobs = puts.stream().map(this::get).toList();
     assertThat(blobs).extracting(BlobInfo::wantedCopies).containsOnly(3);
     assertThat(blobs).extracting(BlobInfo::copies).containsOnly(2, 3);
-    assertThat(blobs.get(blobs.size() - 1).copies()).isEqualTo(3);
+    assertThat(blobs.getLast().copies()).isEqualTo(3);
     ring.await(
         () -> blobs.stream().allMatch(blob -> holders(new BlobId(blob.id())).size() == 3), LIMIT);
   }

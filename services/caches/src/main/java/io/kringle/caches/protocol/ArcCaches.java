@@ -209,7 +209,7 @@ final class ArcCaches {
   /** Takes first from a token beyond its share, largest cache first, and then from all caches. */
   private List<Eviction> plan(long needed) {
     if (needed == 0) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<Eviction> steps = new ArrayList<>();
     long missing = needed;

@@ -30,7 +30,7 @@ final class LoaderTest extends CacheRing {
 
   private CompletableFuture<String> begin() {
     loads.add(new CompletableFuture<>());
-    return loads.get(loads.size() - 1);
+    return loads.getLast();
   }
 
   private CompletableFuture<String> call(KringleCache<String> cache) {
@@ -63,7 +63,7 @@ final class LoaderTest extends CacheRing {
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void aCancelledCallerDoesNotLoadAndTheNextCallerDoes(int node) {
-    var unused = call(cache(0));
+    var _ = call(cache(0));
     call(cache(node)).cancel(false);
     CompletableFuture<String> patient =
         cache(node).get("apple", key -> "patient").toCompletableFuture();

@@ -149,7 +149,7 @@ final class ClientServices {
             timeout,
             options.deduplicate().isPresent() ? timeout.plus(MAX_TIMEOUT) : timeout);
     if (options.deduplicate().isEmpty()) {
-      var unused =
+      var _ =
           call.cancelled()
               .thenRun(() ->
                   result.completeExceptionally(

@@ -103,6 +103,8 @@ final class ServiceDispatcher {
     return isNew;
   }
 
+  // Justification: an equal object would not do; it must be the same one.
+  @SuppressWarnings("ReferenceEquality")
   void remove(String service, Handler answering) {
     services.computeIfPresent(
         service, (name, entry) -> entry.answering() == answering ? null : entry);

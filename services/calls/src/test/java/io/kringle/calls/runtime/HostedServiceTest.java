@@ -275,7 +275,7 @@ final class HostedServiceTest {
     host(host, 8_000, large);
     // One of these calls learns the owner's new boot id, while the first one waits for a host.
     while (!call.isDone()) {
-      var unused = service(caller).call("key", "other", OPTIONS);
+      var _ = service(caller).call("key", "other", OPTIONS);
       ring.run(Duration.ofMillis(10));
     }
 

@@ -54,7 +54,7 @@ final class ClientEntities {
         (join, concurrency) -> {
           WorkDispatcher.Worker worker = all.add(request, type, join);
           // The tasks and messages of the effects count for the program's token.
-          var unused = request.charging(GatewayCallers.hosting(name), worker::ended);
+          var _ = request.charging(GatewayCallers.hosting(name), worker::ended);
           return new WorkStreams.Session(
               name,
               false,

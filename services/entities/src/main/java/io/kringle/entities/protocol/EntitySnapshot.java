@@ -35,7 +35,7 @@ record EntitySnapshot(Optional<Bytes> state, EntityMetadata metadata, boolean wa
     List<Outgoing> outbox = metadata.outbox();
     if (!outbox.isEmpty()) {
       // Waiting as long as the newest message is old doubles the interval.
-      long age = now - outbox.get(outbox.size() - 1).time();
+      long age = now - outbox.getLast().time();
       due = Math.min(due, now + Math.max(MIN_RETRY_MILLIS, Math.min(age, MAX_RETRY_MILLIS)));
     }
     if (due == Long.MAX_VALUE && state.isEmpty()) {

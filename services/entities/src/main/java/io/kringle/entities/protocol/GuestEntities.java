@@ -43,19 +43,21 @@ final class GuestEntities {
 
   void handle(String name, Message message, Responder responder) {
     HostedType type = node.types().find(name).orElse(null);
-    if (message instanceof Evaluate request && type instanceof HostedType.Durable durable) {
-      evaluate(request, durable, responder);
-    } else if (message instanceof InvokeActor request && type instanceof HostedType.Actors actors) {
-      invoke(request, actors, responder);
-    } else if (message instanceof StopActor request) {
-      table.stopIf(request.entity(), actor -> actor.proxy() == request.proxy());
-      responder.reply(Handled.NO_REPLY);
-    } else if (message instanceof Cancel request) {
-      Optional.ofNullable(table.use(request.entity()))
-          .ifPresent(actor -> actor.cancel(request, node.world().now()));
-      responder.reply(Handled.NO_REPLY);
-    } else {
-      responder.fail(Failure.Kind.NO_SERVICE, "the host no longer has this type");
+    switch (message) {
+      case Evaluate request when type instanceof HostedType.Durable durable ->
+          evaluate(request, durable, responder);
+      case InvokeActor request when type instanceof HostedType.Actors actors ->
+          invoke(request, actors, responder);
+      case StopActor request -> {
+        table.stopIf(request.entity(), actor -> actor.proxy() == request.proxy());
+        responder.reply(Handled.NO_REPLY);
+      }
+      case Cancel request -> {
+        Optional.ofNullable(table.use(request.entity()))
+            .ifPresent(actor -> actor.cancel(request, node.world().now()));
+        responder.reply(Handled.NO_REPLY);
+      }
+      default -> responder.fail(Failure.Kind.NO_SERVICE, "the host no longer has this type");
     }
   }
 

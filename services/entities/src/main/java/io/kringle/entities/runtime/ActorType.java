@@ -164,7 +164,7 @@ final class ActorType<C, R, M> implements HostedType.Actors {
       AtomicReference<ActorRef<R>> receiver = new AtomicReference<>();
       try {
         // Akka's stages run other dependents on the common pool.
-        var unused =
+        var _ =
             AskPattern.<Pending, R>ask(
                     system.ignoreRef(),
                     replyTo -> {

@@ -27,7 +27,7 @@ record LiveSinks(Kringle node, Consumer<Runnable> inStep) implements Sinks {
       Consumer<Optional<Failure>> done) {
     Consumer<Optional<Failure>> later = failure -> inStep.accept(() -> done.accept(failure));
     try {
-      var unused =
+      var _ =
           node.feature(GatewayCallers.class)
               .run(
                   payer,

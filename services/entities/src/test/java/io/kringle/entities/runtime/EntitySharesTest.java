@@ -59,6 +59,6 @@ final class EntitySharesTest extends AccountRing {
         flood(client, HeapShares.ENTITY_COMMANDS.bytes() / LARGEST.length);
 
     assertThat(get(sink(client, "idle").ask(LARGEST))).isEqualTo(LARGEST.length);
-    assertFails(Kind.OVERLOADED, hot.get(hot.size() - 1)).withMessageContaining("'hot'");
+    assertFails(Kind.OVERLOADED, hot.getLast()).withMessageContaining("'hot'");
   }
 }

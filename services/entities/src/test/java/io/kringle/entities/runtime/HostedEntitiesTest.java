@@ -65,7 +65,7 @@ final class HostedEntitiesTest extends AccountRing {
       calls.add(account(0, "ann").ask(new Deposit(amount)));
       run(0.002);
       if (amount % 50 == 0) {
-        int doomed = hosts.remove(0);
+        int doomed = hosts.removeFirst();
         switch (amount / 50 % 3) {
           case 0 -> ring.crash(doomed);
           case 1 -> get(ring.stop(doomed));

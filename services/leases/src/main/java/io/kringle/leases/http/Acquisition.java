@@ -68,7 +68,7 @@ final class Acquisition {
   private static CompletionStage<DetachedLease> whileConnected(
       Request request, CompletableFuture<DetachedLease> pending) {
     CompletableFuture<Void> disconnected = request.body().disconnected().toCompletableFuture();
-    var unused = disconnected.thenRun(() -> pending.cancel(false));
+    var _ = disconnected.thenRun(() -> pending.cancel(false));
     // Disconnects are reported on the connection's thread, so none can come between the check below
     // and the response.
     return request

@@ -20,8 +20,6 @@ record PageQuery(String after, int limit) {
 
   /** Returns the {@code after} of the following page, or empty if these entries are the last. */
   <T> Optional<String> next(List<T> entries, Function<T, String> name) {
-    return entries.size() < limit
-        ? Optional.empty()
-        : Optional.of(name.apply(entries.get(entries.size() - 1)));
+    return entries.size() < limit ? Optional.empty() : Optional.of(name.apply(entries.getLast()));
   }
 }

@@ -79,7 +79,7 @@ final class HeldLeases {
         .ring()
         .listen(
             new RingListener() {
-              /** Runs before a ring that this node has founded can grant anything. */
+              // Runs before a ring that this node has founded can grant anything.
               @Override
               public void joined() {
                 orphans.forEach(lease -> lease.loseUnlessIn(stack.ringId()));
@@ -111,7 +111,7 @@ final class HeldLeases {
       return CompletableFuture.completedFuture(null);
     }
     if (!isEnding.getAndSet(true)) {
-      var unused =
+      var _ =
           within(NOTICE_TIMEOUT, giveNotice())
               .thenCompose(passed -> takeAway(snapshot()))
               .whenComplete((released, failure) -> ended.complete(null));
@@ -128,7 +128,7 @@ final class HeldLeases {
   /** Completes when the node has taken these releases, and so all earlier ones by the holders. */
   private CompletableFuture<Void> release(List<LiveLease> leases) {
     CompletableFuture<Void> taken = new CompletableFuture<>();
-    var unused =
+    var _ =
         context
             .calls()
             .cleanUp((stack, done) -> {

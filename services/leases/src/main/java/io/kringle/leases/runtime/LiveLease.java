@@ -339,7 +339,7 @@ final class LiveLease implements Lease, LocalLease.Holder {
   @Override
   public void close() {
     if (!isReleased.get()) {
-      var unused = release();
+      var _ = release();
     }
   }
 

@@ -73,7 +73,7 @@ final class LiveSingletons implements KringleSingletons {
     offers.add(offer);
     offer.connect();
     return () -> {
-      var unused = offer.close();
+      var _ = offer.close();
     };
   }
 
@@ -148,7 +148,7 @@ final class LiveSingletons implements KringleSingletons {
     }
 
     void connect() {
-      var unused =
+      var _ =
           context
               .calls()
               .probe(this::connect)

@@ -53,7 +53,7 @@ final class SingletonInstance implements SingletonSlot {
   void stop(boolean hasFailed) {
     if (!isStopping.getAndSet(true)) {
       owner.stopping(hasFailed);
-      var unused = started.thenAccept(job -> handlers.run(description, () -> close(job)));
+      var _ = started.thenAccept(job -> handlers.run(description, () -> close(job)));
     }
   }
 

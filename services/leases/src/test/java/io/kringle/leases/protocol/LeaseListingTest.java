@@ -68,7 +68,7 @@ final class LeaseListingTest {
   void aPageEndsBeforeAShardWithAnUncommittedLease() {
     acquire(nameIn(0));
     ring.slowDisk(0, Duration.ofMillis(300));
-    var unused = ring.node(0).leases().acquire(nameIn(5), LIMIT, LIMIT);
+    var _ = ring.node(0).leases().acquire(nameIn(5), LIMIT, LIMIT);
     ring.run(Duration.ofMillis(10));
 
     NamePage page = page(0, 20);

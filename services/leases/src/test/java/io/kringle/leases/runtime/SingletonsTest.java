@@ -164,7 +164,7 @@ class SingletonsTest extends LeaseRing {
     offer(1, 1);
     offer(2, 1);
     onClose = () -> ring.node(0).leases().pool("checkpoints").add("saved").await();
-    var unused = ring.stop(1);
+    var _ = ring.stop(1);
     run(2);
 
     assertThat(nodes()).containsExactly(2);

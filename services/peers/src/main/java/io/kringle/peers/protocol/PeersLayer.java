@@ -126,20 +126,18 @@ public final class PeersLayer implements Layer {
 
   /** Handles a message from a peer that has proved its id. */
   private void dispatch(Id from, ChannelMessage message) {
-    if (message instanceof ChannelMessage.Open) {
-      incoming.open(from, message.channel());
-    } else if (message instanceof ChannelMessage.Data data) {
-      incoming.data(from, data);
-    } else if (message instanceof ChannelMessage.Poll poll) {
-      incoming.poll(from, poll);
-    } else if (message instanceof ChannelMessage.Close close) {
-      incoming.close(from, close);
-    } else {
-      OutgoingChannel channel = outgoing.get(new Key(from, message.channel()));
-      if (channel != null) {
-        channel.received(message);
-      } else if (message instanceof ChannelMessage.Opened late) {
-        dialer.send(from, new ChannelMessage.Close(late.channel(), late.token()));
+    switch (message) {
+      case ChannelMessage.Open _ -> incoming.open(from, message.channel());
+      case ChannelMessage.Data data -> incoming.data(from, data);
+      case ChannelMessage.Poll poll -> incoming.poll(from, poll);
+      case ChannelMessage.Close close -> incoming.close(from, close);
+      default -> {
+        OutgoingChannel channel = outgoing.get(new Key(from, message.channel()));
+        if (channel != null) {
+          channel.received(message);
+        } else if (message instanceof ChannelMessage.Opened late) {
+          dialer.send(from, new ChannelMessage.Close(late.channel(), late.token()));
+        }
       }
     }
   }

@@ -77,6 +77,8 @@ record LiveChannel(
         calls.ask(this.<Boolean>inOwner(channel::onEnd)).onLoop().thenAccept(ended -> {}));
   }
 
+  // Justification: an equal object would not do; it must be the same one.
+  @SuppressWarnings("ReferenceEquality")
   private <T> BiConsumer<ProtocolStack, Consumer<Result<T>>> inOwner(
       Consumer<Consumer<Result<T>>> operation) {
     return (stack, done) -> {

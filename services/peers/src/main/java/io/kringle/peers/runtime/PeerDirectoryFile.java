@@ -49,7 +49,7 @@ final class PeerDirectoryFile {
         LOG.warn("skipping {} damaged lines of {}", lines.size() - entries.size(), file);
       }
     } catch (NoSuchFileException absent) {
-      return List.of();
+      return new ArrayList<>();
     } catch (IOException unreadable) {
       LOG.warn(
           "cannot read {}, so no peers are remembered: {}", file, FileFailures.explain(unreadable));

@@ -93,7 +93,7 @@ final class ModelHost implements PathSockets {
   }
 
   private Link link(Id id) {
-    return links.computeIfAbsent(id, unused -> new Link());
+    return links.computeIfAbsent(id, _ -> new Link());
   }
 
   private final class Sockets extends ForwardingWorld {

@@ -63,7 +63,7 @@ final class ModelInternet {
 
   ModelNat nat(ModelNat.Type type) {
     nats.add(new ModelNat(type, "198.51.100." + (nats.size() + 1)));
-    return nats.get(nats.size() - 1);
+    return nats.getLast();
   }
 
   ModelHost client(ModelNat nat) {
@@ -80,7 +80,7 @@ final class ModelInternet {
   private ModelHost start(Function<Id, Endpoint> advertised, Endpoint address, ModelNat nat) {
     Id id = Id.random(random);
     hosts.add(new ModelHost(this, new Peer(id, advertised.apply(id), 1), address, nat, config));
-    return hosts.get(hosts.size() - 1);
+    return hosts.getLast();
   }
 
   ModelHost join(ModelHost host) {

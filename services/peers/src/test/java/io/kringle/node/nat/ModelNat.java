@@ -36,7 +36,7 @@ final class ModelNat {
   /** Returns the public source address of an outgoing packet. */
   Endpoint out(Endpoint from, Endpoint to) {
     List<Endpoint> key = type == Type.SYMMETRIC ? List.of(from, to) : List.of(from);
-    Endpoint mapped = new Endpoint(ip, ports.computeIfAbsent(key, unused -> ++lastPort));
+    Endpoint mapped = new Endpoint(ip, ports.computeIfAbsent(key, _ -> ++lastPort));
     flows.put(List.of(mapped, to), from);
     return mapped;
   }

@@ -131,7 +131,7 @@ final class LiveDefinition<T> implements SagaDefinition<T> {
     if (declared.isEmpty()) {
       throw new IllegalStateException("saga '" + saga + "' has no step yet; declare one first");
     }
-    return declared.get(declared.size() - 1);
+    return declared.getLast();
   }
 
   @Override

@@ -155,7 +155,7 @@ record LiveSaga<T>(
               Duration left = calls.timeLeft(begun, timeout);
               Runnable cancel =
                   waits.start(saga, timeout, left, maxWaits, () -> CallWindows.leave(done), done);
-              var unused = cancelled.thenRun(() -> calls.enter(stack, cancel));
+              var _ = cancelled.thenRun(() -> calls.enter(stack, cancel));
             });
     calls.whenCancelled(outcome, () -> cancelled.complete(null));
     return outcome;

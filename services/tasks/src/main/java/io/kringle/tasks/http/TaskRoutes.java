@@ -351,7 +351,7 @@ public final class TaskRoutes implements RouteProvider {
             return isCancelled();
           }
         };
-    var unused =
+    var _ =
         result
             .released()
             .thenCompose(released -> result)

@@ -149,7 +149,7 @@ public sealed interface QueueItem extends Message {
       implements QueueItem {
     public Retries {
       unknown.checkSize();
-      var unused = policy(initialMillis, factor, maxMillis, jitter);
+      var _ = policy(initialMillis, factor, maxMillis, jitter);
     }
 
     public static Retries of(RetryPolicy policy) {
@@ -176,7 +176,7 @@ public sealed interface QueueItem extends Message {
     private static final int ANY = Integer.MAX_VALUE;
 
     public Limits {
-      var unused = limits(maxRunning, maxStarts, periodMillis);
+      var _ = limits(maxRunning, maxStarts, periodMillis);
       if (maxStarts == ANY) {
         Ranges.within("the period without a rate limit", periodMillis, 0, 0);
       }

@@ -92,7 +92,7 @@ public record RingSchedules(PartitionClient requests, String queue) {
   }
 
   private Async<List<ScheduleStatus>> listAfter(List<ScheduleStatus> listed) {
-    String after = listed.isEmpty() ? "" : listed.get(listed.size() - 1).name();
+    String after = listed.isEmpty() ? "" : listed.getLast().name();
     return send(new ScheduleMessage.ListSchedules(queue, after))
         .then(page -> {
           page.schedules().forEach(each -> listed.add(status(each)));

@@ -115,7 +115,7 @@ final class LiveWorker implements Registration {
   @Override
   public void close() {
     isClosed = true;
-    var unused =
+    var _ =
         calls.read(stack -> {
           Registration work = current;
           if (work != null) {
@@ -157,7 +157,7 @@ final class LiveWorker implements Registration {
         CompletableFuture<Void> freed = new CompletableFuture<>();
         slotFreed = freed;
         if (busy.get() >= concurrency) {
-          var unused = freed.thenRun(() -> calls.enter(stack, later));
+          var _ = freed.thenRun(() -> calls.enter(stack, later));
           return false;
         }
       }
@@ -314,7 +314,7 @@ final class LiveWorker implements Registration {
         }
         cancelled = cancelling;
       }
-      var unused = cancelling.completeAsync(() -> stage.cancel(true), cancellations);
+      var _ = cancelling.completeAsync(() -> stage.cancel(true), cancellations);
     }
 
     /** Keeps the slot while a callback blocks, which limits the number of such threads. */

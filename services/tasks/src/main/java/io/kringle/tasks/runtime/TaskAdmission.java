@@ -62,7 +62,7 @@ final class TaskAdmission {
     }
     reservation = Optional.of(held);
     clock.after(POLL_INTERVAL, () -> woken.complete(null));
-    var unused =
+    var _ =
         woken
             .thenRun(later)
             .thenRun(() -> clock.after(RESERVATION_TIMEOUT, () -> lapse(woken, held)));
@@ -71,11 +71,13 @@ final class TaskAdmission {
 
   private CompletableFuture<Runnable> lineUp() {
     CompletableFuture<Runnable> fresh = admission.await(name, needs, DEFAULT_PRIORITY);
-    var unused = fresh.thenRun(() -> wake.complete(null));
+    var _ = fresh.thenRun(() -> wake.complete(null));
     return fresh;
   }
 
   /** Gives up the reservation, unless another task has requested it since. */
+  // Justification: an equal object would not do; it must be the same one.
+  @SuppressWarnings("ReferenceEquality")
   private void lapse(CompletableFuture<Void> woken, CompletableFuture<Runnable> held) {
     if (wake == woken) {
       reservation = Optional.empty();

@@ -121,7 +121,7 @@ final class SchedulesTest {
     ScheduleStatus status = find();
     assertThat(status.added()).isEqualTo(runs.size());
     assertThat(status.skipped()).isZero();
-    assertThat(status.lastTask()).contains(runs.get(runs.size() - 1).id());
+    assertThat(status.lastTask()).contains(runs.getLast().id());
   }
 
   @Test

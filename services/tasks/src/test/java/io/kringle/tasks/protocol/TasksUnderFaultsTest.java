@@ -106,6 +106,8 @@ final class TasksUnderFaultsTest {
     }
 
     /** Whether it may still be at work. */
+    // Justification: an equal object would not do; it must be the same one.
+    @SuppressWarnings("ReferenceEquality")
     private boolean isRunning(Attempt attempt) {
       return attempt.outcome.isEmpty()
           && !attempt.isRevoked

@@ -298,7 +298,7 @@ final class TaskRetriesTest {
     List<Long> cleanedUp = new ArrayList<>();
     work(context -> {
       CompletableFuture<Optional<?>> stage = new CompletableFuture<>();
-      var unused =
+      var _ =
           stage.whenComplete((result, failure) -> {
             ring.node(worker).clock().sleep(Duration.ofSeconds(20));
             cleanedUp.add(ring.now().toNanos());

@@ -48,7 +48,7 @@ public final class Application {
 
   /** Runs a task on the node's clock: not while the process is paused, and not after its end. */
   public void after(Duration delay, Runnable task) {
-    var unused = kringle.clock().after(delay, task);
+    var _ = kringle.clock().after(delay, task);
   }
 
   /** Called before the next process starts on the same machine. */

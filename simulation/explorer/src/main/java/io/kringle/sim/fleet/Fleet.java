@@ -102,7 +102,7 @@ public final class Fleet implements Cluster<SimulatedMachine>, SimulatedMachine.
   private void started(SimulatedMachine machine) {
     Optional<Application> process = machine.running();
     // A future would swallow an exception of the listener.
-    var unused =
+    var _ =
         ring()
             .joined(machine.number())
             .thenRun(() ->
@@ -193,7 +193,7 @@ public final class Fleet implements Cluster<SimulatedMachine>, SimulatedMachine.
     }
     starting = machine;
     // Every second client can dial only a load balancer.
-    var unused =
+    var _ =
         !isClient
             ? ring().add()
             : clients().size() % 2 == 1 ? ring().addClientWithOneAddress() : ring().addClient();

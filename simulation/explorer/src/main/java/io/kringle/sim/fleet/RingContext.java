@@ -222,7 +222,7 @@ public final class RingContext extends RunContext {
    */
   public <T> void onOutcome(
       CompletionStage<T> operation, Consumer<T> next, Consumer<KringleException> failed) {
-    var unused = handle(operation, next, failed);
+    var _ = handle(operation, next, failed);
   }
 
   /** Like {@link #onSuccess}, and fails the run unless the call completes or its process ends. */

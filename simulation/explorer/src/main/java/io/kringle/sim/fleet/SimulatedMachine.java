@@ -209,7 +209,7 @@ public final class SimulatedMachine implements Machine {
     isStopping = true;
     running()
         .ifPresent(node -> {
-          var unused = node.kringle().stop();
+          var _ = node.kringle().stop();
         });
   }
 
@@ -233,7 +233,7 @@ public final class SimulatedMachine implements Machine {
               + id.substring(MOVABLE_DIGITS);
       followMove(node, node.kringle().feature(MoveService.class).start(id, target, DRAIN_TIMEOUT));
     } else {
-      var unused =
+      var _ =
           node.kringle()
               .leave(false, DRAIN_TIMEOUT)
               .whenComplete((left, failure) -> {
@@ -248,7 +248,7 @@ public final class SimulatedMachine implements Machine {
   }
 
   private void followMove(Application node, CompletionStage<MoveService.Status> request) {
-    var unused =
+    var _ =
         request.whenComplete((status, failure) -> {
           if (failure == null
               && (status.state() == MoveService.State.IDLE

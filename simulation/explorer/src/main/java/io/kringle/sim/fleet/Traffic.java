@@ -92,7 +92,7 @@ public final class Traffic implements Fleet.Listener {
 
   private void watch() {
     check();
-    var unused = context.openCall();
+    var _ = context.openCall();
     context.after(
         pace.get().filter(slow -> slow.compareTo(CHECK_INTERVAL) > 0).orElse(CHECK_INTERVAL),
         this::watch);

@@ -142,7 +142,7 @@ record BackupProcedures(
 
   @Override
   public void finish(RestorePlan plan) {
-    var unused =
+    var _ =
         insist("the restore to finish", service -> service.finish(plan).thenApply(done -> true));
   }
 

@@ -34,7 +34,7 @@ record ReplicaChange(
       fleet.ring().configure(machine.number(), Map.of("replicas", replicas));
       operator.start(machine);
       operator.awaitReady(machine);
-      boolean isMixed = machine != machines.get(machines.size() - 1);
+      boolean isMixed = machine != machines.getLast();
       await(
           "status to say whether the settings differ",
           ring -> ring.health().isOk() && differs(ring) == isMixed);

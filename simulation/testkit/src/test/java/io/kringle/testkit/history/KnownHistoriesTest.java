@@ -89,7 +89,7 @@ class KnownHistoriesTest {
     }
   }
 
-  private record Known(String name, List<Line> lines) {
+  record Known(String name, List<Line> lines) {
     boolean isBroken() {
       return lines.stream().anyMatch(Line::isWrong);
     }

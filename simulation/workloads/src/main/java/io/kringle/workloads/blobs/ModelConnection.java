@@ -35,14 +35,12 @@ final class ModelConnection implements PeerConnection {
   }
 
   private static int sizeOf(SwarmMessage message) {
-    if (message instanceof SwarmMessage.Hello hello) {
-      return Integer.BYTES + BlobId.BYTES + hello.pieces().size();
-    } else if (message instanceof SwarmMessage.Have have) {
-      return Integer.BYTES * have.pieces().size();
-    } else if (message instanceof SwarmMessage.Request request) {
-      return Integer.BYTES * request.pieces().size();
-    }
-    return 2 * Integer.BYTES;
+    return switch (message) {
+      case SwarmMessage.Hello hello -> Integer.BYTES + BlobId.BYTES + hello.pieces().size();
+      case SwarmMessage.Have have -> Integer.BYTES * have.pieces().size();
+      case SwarmMessage.Request request -> Integer.BYTES * request.pieces().size();
+      default -> 2 * Integer.BYTES;
+    };
   }
 
   @Override

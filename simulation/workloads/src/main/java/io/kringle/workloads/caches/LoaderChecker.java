@@ -119,8 +119,7 @@ final class LoaderChecker {
         context.fail(
             "%s took over the load of %s in a stable ring".formatted(call.node, former.node));
       }
-      var unused =
-          former.node.kringle().clock().after(Duration.ZERO, () -> former.load.cancel(false));
+      var _ = former.node.kringle().clock().after(Duration.ZERO, () -> former.load.cancel(false));
     }
     return call.load;
   }

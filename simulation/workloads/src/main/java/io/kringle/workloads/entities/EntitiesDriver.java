@@ -74,7 +74,7 @@ public final class EntitiesDriver implements Driver {
   @Override
   public void install(Application node) {
     if (context.hosts(node)) {
-      var unused = node.kringle().entities().register(new Journals(context).definition());
+      var _ = node.kringle().entities().register(new Journals(context).definition());
     }
   }
 

@@ -25,7 +25,7 @@ record Journals(RingContext context) {
     }
 
     Tail tail() {
-      return new Tail(entries.size(), entries.isEmpty() ? 0 : entries.get(entries.size() - 1));
+      return new Tail(entries.size(), entries.isEmpty() ? 0 : entries.getLast());
     }
   }
 

@@ -96,7 +96,7 @@ final class ReclaimCheck {
     for (int i = 1; i <= 3; i++) {
       context.after(JOIN_INTERVAL.multipliedBy(i), context.fleet()::grow);
     }
-    var unused =
+    var _ =
         context.runUntil(() -> grantedAt.size() == names.size(), TTL.plus(GRACE.multipliedBy(2)));
     for (String name : names) {
       Duration late =

@@ -32,8 +32,7 @@ final class SingletonCheck {
 
   void offer(Application node) {
     // The name is also that of a contended lease, with which it must not collide.
-    var unused =
-        node.kringle().singletons().run("lease a", count, options, slot -> start(node, slot));
+    var _ = node.kringle().singletons().run("lease a", count, options, slot -> start(node, slot));
   }
 
   private AutoCloseable start(Application node, SingletonSlot slot) {

@@ -38,7 +38,7 @@ final class BroadcastChecker {
 
   /** Listens on the event loop, because a stopping node counts but no longer starts handlers. */
   void listenAt(Application node) {
-    var unused =
+    var _ =
         node.kringle()
             .broadcasts()
             .onLoop()

@@ -59,7 +59,7 @@ record TopicsPublisher(
   private void publish(Application at, String topic) {
     Publication publication = checker.publish(topic);
     boolean hasKey = !context.random().chance(WITHOUT_KEY);
-    var unused = publish(at, publication, hasKey);
+    var _ = publish(at, publication, hasKey);
     if (hasKey && context.random().chance(AGAIN)) {
       context.after(
           context.random().between(MIN_AGAIN_DELAY, MAX_AGAIN_DELAY), () -> again(publication));
@@ -71,7 +71,7 @@ record TopicsPublisher(
       context
           .anyCaller()
           .ifPresent(at -> {
-            var unused = publish(at, publication, true);
+            var _ = publish(at, publication, true);
           });
     }
   }

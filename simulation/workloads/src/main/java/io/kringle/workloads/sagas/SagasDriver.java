@@ -113,7 +113,7 @@ public final class SagasDriver implements Driver {
                 plan.compensate((input, action) -> perform(node, input, action, step, true)));
       }
     }
-    var unused = plan.register();
+    var _ = plan.register();
   }
 
   private SagaDefinition<String> withOptions(SagaDefinition<String> plan) {
@@ -180,7 +180,7 @@ public final class SagasDriver implements Driver {
         page -> {
           page.forEach(each);
           if (page.size() == KringleSaga.MAX_PAGE_SIZE) {
-            listStuck(node, page.get(page.size() - 1).id(), each);
+            listStuck(node, page.getLast().id(), each);
           }
         });
   }

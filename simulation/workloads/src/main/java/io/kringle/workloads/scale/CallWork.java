@@ -22,7 +22,7 @@ final class CallWork extends Work {
   /** A node owns keys from the moment at which it joins. */
   @Override
   public void install(Application node) {
-    var unused = service(node).handle(request -> request);
+    var _ = service(node).handle(request -> request);
   }
 
   @Override

@@ -71,7 +71,7 @@ final class Outcomes {
     long number = operations++;
     long began = clock.getAsLong();
     open.put(number, operation);
-    var unused =
+    var _ =
         call.handle(
                 (value, thrown) -> {
                   open.remove(number);

@@ -115,7 +115,7 @@ final class ScaleFleet {
       case 0 -> node.machine().vanish();
       case 1 -> node.machine().kill();
       default -> {
-        var unused = node.kringle().leave();
+        var _ = node.kringle().leave();
       }
     }
     add(slot(node));

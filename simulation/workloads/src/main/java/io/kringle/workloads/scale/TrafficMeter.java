@@ -40,18 +40,14 @@ final class TrafficMeter implements Simulation.Watcher {
   }
 
   private Message innermost(Message message) {
-    if (message instanceof RoutingMessage.Hop hop) {
-      return inside(hop.body());
-    } else if (message instanceof RoutingMessage.Relayed relayed) {
-      return inside(relayed.body());
-    } else if (message instanceof RoutingMessage.Reply reply) {
-      return inside(reply.body());
-    } else if (message instanceof CollectionMessage.CollectionRequest request) {
-      return inside(request.request());
-    } else if (message instanceof CollectionMessage.CollectionReply reply) {
-      return inside(reply.answer());
-    }
-    return message;
+    return switch (message) {
+      case RoutingMessage.Hop hop -> inside(hop.body());
+      case RoutingMessage.Relayed relayed -> inside(relayed.body());
+      case RoutingMessage.Reply reply -> inside(reply.body());
+      case CollectionMessage.CollectionRequest request -> inside(request.request());
+      case CollectionMessage.CollectionReply reply -> inside(reply.answer());
+      default -> message;
+    };
   }
 
   private Message inside(Bytes body) {

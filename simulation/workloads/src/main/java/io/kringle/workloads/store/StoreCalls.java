@@ -303,7 +303,7 @@ final class StoreCalls {
         result -> {
           long version = remember(result.entry()).version();
           Condition condition = new IfAbsent();
-          if (inputs.get(inputs.size() - 1).outcome() instanceof Operation.Found last) {
+          if (inputs.getLast().outcome() instanceof Operation.Found last) {
             condition = new IfVersion(version - 1);
             inputs.set(
                 inputs.size() - 1,

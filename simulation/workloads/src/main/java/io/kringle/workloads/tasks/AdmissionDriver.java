@@ -110,7 +110,7 @@ final class AdmissionDriver implements Driver {
 
   @Override
   public void start(Application node) {
-    var unused =
+    var _ =
         tasks(node)
             .workAsync(
                 (task, run) -> use(node, TASKS).thenApply(over -> Optional.empty()), CAPACITY);

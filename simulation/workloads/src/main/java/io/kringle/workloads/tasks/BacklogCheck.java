@@ -136,7 +136,7 @@ final class BacklogCheck {
     private final Application node = context.anyCaller().orElseThrow();
 
     void start(String queue) {
-      var unused = node.kringle().tasks().queue(queue, String.class).workAsync(this::perform, 1);
+      var _ = node.kringle().tasks().queue(queue, String.class).workAsync(this::perform, 1);
     }
 
     void await(int count) {

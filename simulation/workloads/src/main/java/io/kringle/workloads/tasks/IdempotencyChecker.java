@@ -49,7 +49,7 @@ final class IdempotencyChecker {
   /** A member owns keys from the moment at which it joins. */
   void install(Application node) {
     if (context.hosts(node)) {
-      var unused =
+      var _ =
           service(node).deduplicated(WINDOW).handleAsync((request, call) -> handle(node, request));
     }
   }

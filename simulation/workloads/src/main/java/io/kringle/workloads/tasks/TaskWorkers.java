@@ -33,7 +33,7 @@ record TaskWorkers(
   private static final Duration SOONEST = Duration.ofMillis(1);
 
   void start(Application node, String queue) {
-    var unused =
+    var _ =
         node.kringle()
             .tasks()
             .queue(queue, String.class)
@@ -72,7 +72,7 @@ record TaskWorkers(
             end(attempt, done);
           }
         });
-    var unused =
+    var _ =
         done.whenComplete((result, failure) -> {
           if (done.isCancelled()) {
             revoked(node, attempt, isLong && !worked.isDone());

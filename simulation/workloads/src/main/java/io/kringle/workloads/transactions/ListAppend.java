@@ -87,7 +87,7 @@ final class ListAppend {
     int element = appends.get(key) + 1;
     appends.set(key, element);
     if (element == MAX_APPENDS) {
-      active.remove(key);
+      active.removeIf(key::equals);
       addList();
     }
     return new Append(key, element);

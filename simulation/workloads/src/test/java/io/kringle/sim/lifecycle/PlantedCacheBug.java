@@ -105,7 +105,7 @@ enum PlantedCacheBug {
 
   WorldFilter filter() {
     return new WorldFilter() {
-      /** The storage of the member that is starting, which gets its collections next. */
+      // The storage of the member that is starting, which gets its collections next.
       private ArcStorage starting;
 
       @Override

@@ -38,7 +38,7 @@ final class ScenarioTrace {
     messages++;
     boolean isSame =
         !lines.isEmpty()
-            && lines.get(lines.size() - 1) instanceof Sent last
+            && lines.getLast() instanceof Sent last
             && last.from.equals(from)
             && last.text.equals(text)
             && last.to.add(to);

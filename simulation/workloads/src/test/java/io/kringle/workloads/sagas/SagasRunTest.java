@@ -95,7 +95,7 @@ class SagasRunTest {
       }
       List<PlannedStep> plan = new ArrayList<>(saga.plan());
       plan.subList(0, last)
-          .sort(Comparator.comparing(step -> -SagaChecker.STEPS.indexOf(step.name())));
+          .sort(Comparator.comparingInt(step -> -SagaChecker.STEPS.indexOf(step.name())));
       SagaRecord altered =
           new SagaRecord(
               saga.name(),

@@ -81,7 +81,7 @@ class OutcomesTest {
 
   @Test
   void nothingExplainsCallThatNeverCompletes() {
-    var unused = call(15);
+    var _ = call(15);
     outcomes.departed(DEPARTED);
     outcomes.close();
     assertThat(outcomes.examples()).singleElement().asString().contains("put: no outcome");

@@ -143,7 +143,7 @@ final class StagedFaults implements Driver {
     context.sleep(ELECTION);
     // The follower's replies are plausible only to a leader whose log is at least as long.
     operate(allBut(old), reachesFollower ? 4 : BURST, Duration.ofMillis(25));
-    var unused = context.runUntil(old::isAwake, ELECTION);
+    var _ = context.runUntil(old::isAwake, ELECTION);
     if (reachesFollower) {
       SimulatedMachine next = leaderAmong(allBut(old));
       Id follower =
@@ -258,7 +258,7 @@ final class StagedFaults implements Driver {
     leaver.disable();
     KringleFuture<Void> left = leaver.running().orElseThrow().kringle().leave();
     meanwhile.accept(allBut(leaver));
-    var unused = context.runUntil(left.toCompletableFuture()::isDone, RingContext.MAX_HEALING);
+    var _ = context.runUntil(left.toCompletableFuture()::isDone, RingContext.MAX_HEALING);
     context.fleet().retire(leaver);
   }
 

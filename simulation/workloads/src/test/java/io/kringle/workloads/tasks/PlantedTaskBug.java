@@ -55,7 +55,7 @@ enum PlantedTaskBug {
     @Override
     ItemCollections around(Codec codec, World world, ItemCollections collections) {
       return new ForwardingCollections(collections) {
-        /** The first result of each task. Faults alone rarely delay one until the next attempt. */
+        // The first result of each task. Faults alone rarely delay one until the next attempt.
         private final Map<String, TaskMessage.AttemptResult> first = new HashMap<>();
 
         @Override
@@ -302,7 +302,7 @@ enum PlantedTaskBug {
           return super.change(collection, new Change(puts, change.removed()), done);
         }
 
-        /** Includes the outcome: the leader may run the task from its memory. */
+        // Includes the outcome: the leader may run the task from its memory.
         private boolean isMissing(Item put) {
           Message item = codec.decode(put.value().array());
           return (item instanceof TaskItem.OpenTask || item instanceof TaskItem.TaskOutcome)

@@ -121,7 +121,7 @@ public final class Load {
       try {
         CompletableFuture<?> result = onLoop(operation.apply(next)).toCompletableFuture();
         if (!result.isDone()) {
-          var unused =
+          var _ =
               result.whenComplete((value, failure) -> {
                 record(sent, failure);
                 repeat(isDue, operation);

@@ -152,7 +152,7 @@ public final class AdmissionController {
       waiter = join(request);
       waiter.load.becomeQueue();
     }
-    var unused =
+    var _ =
         place.whenComplete((giveBack, cancelled) -> {
           if (cancelled != null) {
             withdraw(waiter);

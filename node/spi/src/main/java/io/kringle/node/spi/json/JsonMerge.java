@@ -247,6 +247,6 @@ final class JsonMerge {
 
   private static JsonSpan last(JsonSpan array) {
     List<JsonSpan> elements = elements(array);
-    return elements.get(elements.size() - 1);
+    return elements.getLast();
   }
 }

@@ -88,7 +88,7 @@ public final class Tracing {
       stopOperation(span, new KringleException(KringleException.Kind.INVALID, ""));
       throw invalid;
     }
-    var unused =
+    var _ =
         result
             .onLoop()
             .whenComplete((value, failure) -> offLoop.execute(() -> stopOperation(span, failure)));
@@ -146,7 +146,7 @@ public final class Tracing {
         call,
         handler,
         (stage, span) -> {
-          var unused = stage.whenComplete((value, failure) -> stopHandler(span, failure));
+          var _ = stage.whenComplete((value, failure) -> stopHandler(span, failure));
         });
   }
 

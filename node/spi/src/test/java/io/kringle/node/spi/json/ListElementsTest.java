@@ -71,7 +71,7 @@ final class ListElementsTest {
 
   record Sorted(List<Line> lines) {
     Sorted {
-      lines = lines.stream().sorted(Comparator.comparing(Line::sku)).toList();
+      lines = lines.stream().sorted(Comparator.comparingInt(Line::sku)).toList();
     }
   }
 

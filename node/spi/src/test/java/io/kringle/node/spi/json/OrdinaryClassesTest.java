@@ -126,6 +126,11 @@ final class OrdinaryClassesTest {
       hash = hash == 0 ? name.hashCode() : hash;
       return hash;
     }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Hashed that && name.equals(that.name);
+    }
   }
 
   static final class Purchase {

@@ -57,7 +57,7 @@ final class MemberLookups {
       recent.putNewest(id, lookup);
       ring.find(id, found -> result.complete(found.then(MemberLookups::requireAddress)));
     }
-    var unused = lookup.result().thenAccept(done);
+    var _ = lookup.result().thenAccept(done);
   }
 
   private static Result<Peer> requireAddress(Peer node) {

@@ -124,7 +124,7 @@ public final class TunnelClient {
         new RouteRace.Listener() {
           @Override
           public void won(Channel channel, TunnelRoute route, String directFailure) {
-            var unused = channel.close();
+            var _ = channel.close();
             if (route.isDirect()) {
               remember(route);
               works.run();

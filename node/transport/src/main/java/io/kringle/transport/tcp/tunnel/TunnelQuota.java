@@ -58,7 +58,9 @@ final class TunnelQuota {
 
   private boolean displace(ClientNetwork client) {
     Set<Tunnel> most =
-        open.isEmpty() ? Set.of() : Collections.max(open.values(), Comparator.comparing(Set::size));
+        open.isEmpty()
+            ? Set.of()
+            : Collections.max(open.values(), Comparator.comparingInt(Set::size));
     if (most.size() <= open.getOrDefault(client, Set.of()).size() + 1) {
       return false;
     }

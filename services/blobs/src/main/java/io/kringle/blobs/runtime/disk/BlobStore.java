@@ -225,7 +225,7 @@ public final class BlobStore implements AutoCloseable {
   private static void write(BlobFile file, ByteBuffer onlyPiece) {
     try (PieceWriter writer = file.write(0)) {
       writer.write(onlyPiece);
-      var unused = writer.finish();
+      var _ = writer.finish();
     }
   }
 

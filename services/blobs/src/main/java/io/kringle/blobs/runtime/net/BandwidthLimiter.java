@@ -57,7 +57,7 @@ final class BandwidthLimiter {
     }
     isScheduled = !waiting.isEmpty();
     if (isScheduled) {
-      var unused = loop.schedule(this::serve, rate.delay(now), TimeUnit.NANOSECONDS);
+      var _ = loop.schedule(this::serve, rate.delay(now), TimeUnit.NANOSECONDS);
     }
   }
 }

@@ -58,17 +58,17 @@ final class SwarmFrames {
   /** Writes a frame to an empty buffer. */
   static ByteBuf message(ByteBuf out, SwarmMessage message) {
     out.writeInt(0);
-    if (message instanceof SwarmMessage.Hello hello) {
-      out.setByte(0, HELLO).writeShort(hello.version()).writeBytes(hello.blob().toBytes());
-      out.writeShort(hello.pieces().size()).writeBytes(hello.pieces().array());
-    } else if (message instanceof SwarmMessage.Have have) {
-      have.pieces().forEach(out.setByte(0, HAVE)::writeShort);
-    } else if (message instanceof SwarmMessage.Offer offer) {
-      out.setByte(0, OFFER).writeByte(offer.slots()).writeInt(offer.suggestion());
-    } else if (message instanceof SwarmMessage.Request request) {
-      request.pieces().forEach(out.setByte(0, REQUEST)::writeShort);
-    } else {
-      out.setByte(0, CORRUPT).writeShort(((SwarmMessage.Corrupt) message).piece());
+    switch (message) {
+      case SwarmMessage.Hello hello -> {
+        out.setByte(0, HELLO).writeShort(hello.version()).writeBytes(hello.blob().toBytes());
+        out.writeShort(hello.pieces().size()).writeBytes(hello.pieces().array());
+      }
+      case SwarmMessage.Have have -> have.pieces().forEach(out.setByte(0, HAVE)::writeShort);
+      case SwarmMessage.Offer offer ->
+          out.setByte(0, OFFER).writeByte(offer.slots()).writeInt(offer.suggestion());
+      case SwarmMessage.Request request ->
+          request.pieces().forEach(out.setByte(0, REQUEST)::writeShort);
+      default -> out.setByte(0, CORRUPT).writeShort(((SwarmMessage.Corrupt) message).piece());
     }
     return out.setMedium(1, out.writerIndex() - HEADER);
   }

@@ -95,7 +95,7 @@ final class Uploads {
       close();
       if (isNew) {
         BlobFile file = Objects.requireNonNull(hold).file();
-        var unused = threads.change(() -> unlessOpen(manifest().id(), () -> store.evict(file)));
+        var _ = threads.change(() -> unlessOpen(manifest().id(), () -> store.evict(file)));
       }
     }
   }

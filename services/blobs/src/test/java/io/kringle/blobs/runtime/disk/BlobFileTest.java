@@ -186,7 +186,7 @@ class BlobFileTest extends DiskFixture {
     List<FutureTask<Integer>> reads = new ArrayList<>();
     for (InputStream stream : streams) {
       reads.add(new FutureTask<>(stream::read));
-      Thread thread = new Thread(reads.get(reads.size() - 1));
+      Thread thread = new Thread(reads.getLast());
       thread.start();
       Await.await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
     }

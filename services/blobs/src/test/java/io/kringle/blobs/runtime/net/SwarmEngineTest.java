@@ -171,7 +171,7 @@ class SwarmEngineTest {
     Manifest blob = put(holder, 3 * PIECE);
     EngineNode liar = client("liar");
 
-    var unused = liar.engine.fetch(blob, Purpose.CACHE);
+    var _ = liar.engine.fetch(blob, Purpose.CACHE);
     eventually(() -> holder.denied.contains("liar"));
     assertGets(client("reader"), blob);
 
@@ -255,7 +255,7 @@ class SwarmEngineTest {
     }
     EngineNode reader = node(UNLIMITED);
 
-    var unused = reader.engine.fetch(blob, Purpose.CACHE);
+    var _ = reader.engine.fetch(blob, Purpose.CACHE);
     eventually(() -> !await(rotten.engine.find(blob.id())).orElseThrow().isComplete());
     tracker.add(healthy.self());
 
@@ -352,7 +352,7 @@ class SwarmEngineTest {
     }
 
     void send(ByteBuf bytes) {
-      var unused = channel.writeAndFlush(bytes);
+      var _ = channel.writeAndFlush(bytes);
     }
 
     /** Offers the only piece of a blob, and waits for the credit to send it. */
@@ -375,7 +375,7 @@ class SwarmEngineTest {
 
   private EngineNode downloading(Manifest blob) {
     EngineNode node = node(UNLIMITED);
-    var unused = node.engine.fetch(blob, Purpose.CACHE);
+    var _ = node.engine.fetch(blob, Purpose.CACHE);
     eventually(() -> node.metric("downloads") == 1);
     return node;
   }

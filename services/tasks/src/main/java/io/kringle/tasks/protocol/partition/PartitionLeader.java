@@ -239,30 +239,28 @@ public final class PartitionLeader implements ServiceState {
     if (partition.metadata().limits().isPresent()) {
       items.item(PartitionKeys.START_LOG);
     }
-    if (request instanceof TaskMessage.Enqueue enqueue) {
-      enqueues.prefetchKeyHolders(enqueue);
-    } else if (request instanceof TaskMessage.PollRequest poll) {
-      dispatcher.prefetch(poll);
-    } else if (request instanceof TaskMessage.ReportResults report) {
-      completer.prefetch(report);
-    } else if (request instanceof TaskMessage.CancelOrRetry change) {
-      completer.prefetchDrops(List.of(change.id()));
-      partition.prefetchDead(change.id());
-      partition.outcome(change.id());
-    } else if (request instanceof TaskMessage.RemoveDead dead) {
-      partition.prefetchDead(dead.id());
-      completer.prefetchRetention(0);
-    } else if (request instanceof TaskMessage.FindTask find) {
-      partition.prefetchDrop(find.id());
-    } else if (request instanceof QueueMessage.StartJob start) {
-      items.item(PartitionKeys.JOB);
-      if (start.action() == BulkAction.RETRY_DEAD || start.action() == BulkAction.REMOVE_DEAD) {
-        completer.dead().prefetchIds();
+    switch (request) {
+      case TaskMessage.Enqueue enqueue -> enqueues.prefetchKeyHolders(enqueue);
+      case TaskMessage.PollRequest poll -> dispatcher.prefetch(poll);
+      case TaskMessage.ReportResults report -> completer.prefetch(report);
+      case TaskMessage.CancelOrRetry change -> {
+        completer.prefetchDrops(List.of(change.id()));
+        partition.prefetchDead(change.id());
+        partition.outcome(change.id());
       }
-    } else if (request instanceof TaskMessage.ListTasks list) {
-      queries.prefetch(list);
-    } else {
-      schedules.prefetch(request);
+      case TaskMessage.RemoveDead dead -> {
+        partition.prefetchDead(dead.id());
+        completer.prefetchRetention(0);
+      }
+      case TaskMessage.FindTask find -> partition.prefetchDrop(find.id());
+      case QueueMessage.StartJob start -> {
+        items.item(PartitionKeys.JOB);
+        if (start.action() == BulkAction.RETRY_DEAD || start.action() == BulkAction.REMOVE_DEAD) {
+          completer.dead().prefetchIds();
+        }
+      }
+      case TaskMessage.ListTasks list -> queries.prefetch(list);
+      default -> schedules.prefetch(request);
     }
   }
 

@@ -139,7 +139,7 @@ final class TenantQueue {
     }
     if (more.size() >= few) {
       // The smallest key that may follow the last one.
-      beyond = Optional.of(more.get(more.size() - 1).key() + "0");
+      beyond = Optional.of(more.getLast().key() + "0");
     }
   }
 
