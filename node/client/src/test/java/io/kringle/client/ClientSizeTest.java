@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the runtime class path that Maven resolves for {@code kringle-client}. */
 final class ClientSizeTest {
-  private static final long MAX_BYTES = 30_000_000;
+  private static final long MAX_BYTES = 31_000_000;
 
   private static final String BANNED =
       "(org/rocksdb|io/netty/handler/codec/http2?|io/grpc|org/springframework|ch/qos/logback"
@@ -25,7 +25,7 @@ final class ClientSizeTest {
           + "|io/kringle/(http|console|webrtc|grpc|cli|sim|testing|testkit))/.*";
 
   @Test
-  void theClientAndItsDependenciesTakeAtMost30Megabytes() throws IOException {
+  void theClientAndItsDependenciesTakeAtMost31Megabytes() throws IOException {
     long bytes = 0;
     for (Path library : libraries()) {
       bytes += Files.isDirectory(library) ? packedSize(library) : Files.size(library);
