@@ -18,11 +18,12 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /**
- * Checks that every field and method that Kringle's classes refer to exists on this class path. A
+ * Checks that every class, field and method that Kringle refers to exists on this class path. A
  * running node would find a missing one only on the paths that it happens to take.
  */
 final class LinkageCheck {
   // Tags of the constant pool: JVMS 4.4.
+  private static final int CLASS = 7;
   private static final int FIELD_REF = 9;
   private static final int INTERFACE_METHOD_REF = 11;
 
@@ -72,7 +73,13 @@ final class LinkageCheck {
     for (int i = 1; i < reader.getItemCount(); i++) {
       int offset = reader.getItem(i);
       int tag = offset == 0 ? 0 : reader.readByte(offset - 1);
-      if (tag >= FIELD_REF && tag <= INTERFACE_METHOD_REF) {
+      if (tag == CLASS) {
+        // The verifier also loads the classes that only a stack map names.
+        String type = reader.readUTF8(offset, buffer);
+        if (!type.startsWith("[") && ClassLoader.getSystemResource(type + ".class") == null) {
+          missing.add(reader.getClassName() + " needs " + type);
+        }
+      } else if (tag >= FIELD_REF && tag <= INTERFACE_METHOD_REF) {
         String owner = reader.readClass(offset, buffer);
         int nameAndType = reader.getItem(reader.readUnsignedShort(offset + 2));
         String member =

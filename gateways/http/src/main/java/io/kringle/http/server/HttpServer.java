@@ -73,9 +73,11 @@ public final class HttpServer {
   // Justification: the replacements of Netty 4.2 are missing in the 4.1 that Spring Boot 3 imposes.
   @SuppressWarnings("deprecation")
   private static EventLoopGroup eventLoops(int count, DefaultThreadFactory factory) {
-    return Epoll.isAvailable()
-        ? new EpollEventLoopGroup(count, factory)
-        : new NioEventLoopGroup(count, factory);
+    // A conditional expression would name their common superclass, which Netty 4.1 lacks.
+    if (Epoll.isAvailable()) {
+      return new EpollEventLoopGroup(count, factory);
+    }
+    return new NioEventLoopGroup(count, factory);
   }
 
   /**

@@ -93,9 +93,11 @@ final class Sockets {
   // Justification: the replacements of Netty 4.2 are missing in the 4.1 that Spring Boot 3 imposes.
   @SuppressWarnings("deprecation")
   static EventLoopGroup eventLoops(boolean epoll, int threads, ThreadFactory factory) {
-    return epoll
-        ? new EpollEventLoopGroup(threads, factory)
-        : new NioEventLoopGroup(threads, factory);
+    // A conditional expression would name their common superclass, which Netty 4.1 lacks.
+    if (epoll) {
+      return new EpollEventLoopGroup(threads, factory);
+    }
+    return new NioEventLoopGroup(threads, factory);
   }
 
   /**
