@@ -75,6 +75,13 @@
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
       <version>2.27.0</version>
+      <exclusions>
+        <!-- Only authentication with NKeys needs it, and the version that it names is not available. -->
+        <exclusion>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>site.ycsb</groupId>
