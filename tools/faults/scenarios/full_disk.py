@@ -1,5 +1,4 @@
 """The disks of two nodes are completely full for a moment, and a third node starts on a full disk."""
-import os
 import shutil
 import subprocess
 
@@ -20,18 +19,18 @@ def mount_small_disk(ring, node):
     shutil.copytree(files, node.data, dirs_exist_ok=True)
 
 
+def resize(node, size):
+    """Returns False if the files need more."""
+    return subprocess.run(['mount', '-o', f'remount,size={size}', node.data], capture_output=True).returncode == 0
+
+
 def fill(node):
-    """Takes all free space, also what the node has freed since the last call."""
-    with (node.data / 'filler').open('ab') as filler:
-        if free := shutil.disk_usage(node.data).free:
-            try:
-                os.posix_fallocate(filler.fileno(), filler.tell(), free)
-            except OSError:
-                fill(node)
+    """Takes all free space at once. While a file grew, the node could stop writing in time, and would not fail."""
+    await_true(lambda: resize(node, shutil.disk_usage(node.data).used), f'the disk of {node.name} to shrink')
 
 
 def free(node):
-    (node.data / 'filler').unlink()
+    check(resize(node, f'{DISK_MIB}m'), f'cannot enlarge the disk of {node.name}')
 
 
 def is_live(ring, node):
