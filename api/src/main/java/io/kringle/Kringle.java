@@ -33,7 +33,7 @@ import java.util.ServiceLoader;
  *
  * <p><b>Handlers</b> are application code that the node calls: services, subscribers, group
  * members, listeners, update functions and clock tasks. Handlers may block, because they run on
- * virtual threads. Each registration has its own concurrency limit and gets threads up to that
+ * separate threads. Each registration has its own concurrency limit and gets threads up to that
  * limit, so none can starve another. Calls to one subscriber or listener are sequential and in
  * order. Exceptions thrown by handlers are logged to {@code io.kringle.handlers} at level WARN,
  * with a rate limit; an exception thrown by an update function goes to the caller instead.

@@ -246,11 +246,29 @@ final class HandlerPoolTest {
   }
 
   @Test
-  void handlersRunOnVirtualThreads() {
-    CompletableFuture<Thread> thread =
-        CompletableFuture.supplyAsync(Thread::currentThread, pool(1).concurrent("a handler", 1));
+  void computingHandlersDoNotStarveAnother() {
+    int count = Runtime.getRuntime().availableProcessors();
+    HandlerPool pool = pool(count);
+    Executor computing = pool.concurrent("a computation", count);
+    CountDownLatch begun = new CountDownLatch(count);
+    CountDownLatch other = new CountDownLatch(1);
+    for (int i = 0; i < count; i++) {
+      computing.execute(() -> {
+        begun.countDown();
+        while (other.getCount() > 0) {
+          Thread.onSpinWait();
+        }
+      });
+    }
+    await(begun);
 
-    assertThat(Await.join(thread).isVirtual()).isTrue();
+    pool.run("the loss of a lease", other::countDown);
+
+    try {
+      await(other);
+    } finally {
+      other.countDown();
+    }
   }
 
   @Test
