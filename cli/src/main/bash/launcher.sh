@@ -131,12 +131,15 @@ launch() {
   else
     java=$(readlink -f "$(command -v java)") || fail 'no java on the PATH; install Java 25 or newer, or set JAVA_HOME'
   fi
-  # Reading the release file is quicker than asking java.
+  # Reading the release file is quicker than asking java. The wrapper of a version manager has none.
   release=0
-  java_build=
-  if [[ -r ${java%/bin/java}/release ]]; then java_build=$(<"${java%/bin/java}/release"); fi
-  if [[ $java_build =~ JAVA_VERSION=\"([0-9]+) ]]; then
-    release=${BASH_REMATCH[1]}
+  if [[ -r ${java%/bin/java}/release ]]; then
+    java_build=$(<"${java%/bin/java}/release")
+  else
+    java_build=$("$java" -version 2>&1 </dev/null | grep -E ' version "| \(build ') || true
+  fi
+  if [[ $java_build =~ (JAVA_VERSION=|\ version\ )\"([0-9]+) ]]; then
+    release=${BASH_REMATCH[2]}
     ((release >= 25)) || fail "$java is older than Java 25; set JAVA_HOME to a newer Java"
   fi
 

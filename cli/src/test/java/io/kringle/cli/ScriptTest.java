@@ -467,6 +467,17 @@ class ScriptTest {
     assertThat(bash(run).text()).contains("--version").doesNotContain("SharedArchiveFile");
   }
 
+  @Test
+  void refusesOldJavaBehindWrapper() throws IOException, InterruptedException {
+    Path wrapper = Files.createDirectories(directory.resolve("wrapper/bin")).resolve("java");
+    Files.writeString(wrapper, "#!/bin/sh\necho 'openjdk version \"17.0.15\" 2025-04-15' >&2\n");
+
+    Run run = bash("chmod +x wrapper/bin/java; JAVA_HOME=$PWD/wrapper $K --version");
+
+    assertThat(run.exit()).isOne();
+    assertThat(run.err()).contains("older than Java 25");
+  }
+
   /** Returns a command for a script whose Java writes a small archive, and prints its options. */
   private static String withFakeJava(Path other) throws IOException {
     Path java = Files.createDirectories(other.resolveSibling("bin")).resolve("java");
