@@ -122,9 +122,11 @@ final class SimulatedConsumer {
           failure -> over = true);
     }
 
-    /** Leaves the group. No message may arrive after the confirmation. */
+    /** Leaves the group. No message may arrive after the outcome, which a restart can fail. */
     void leave() {
-      membership.ifPresent(member -> context.onSuccess(member.leave(), left -> over = true));
+      membership.ifPresent(member ->
+          context.follow(
+              node, "leaving a group", member.leave(), _ -> over = true, _ -> over = true));
     }
 
     @Override
