@@ -30,6 +30,11 @@ public class ForwardingWorld implements World {
   }
 
   @Override
+  public boolean isWallClockChecked() {
+    return world.isWallClockChecked();
+  }
+
+  @Override
   public void monitorTimeOfDay(Consumer<TimeOfDay> monitor) {
     world.monitorTimeOfDay(monitor);
   }

@@ -21,6 +21,8 @@ public final class TimeOfDay {
   /** The agreed time minus the monotonic time; empty before the first agreement. */
   private volatile OptionalLong agreedOffset = OptionalLong.empty();
 
+  private volatile boolean isChecked = true;
+
   /** Takes the system clock, in milliseconds since 1970, and a monotonic clock. */
   public TimeOfDay(LongSupplier systemMillis, LongSupplier nanos) {
     this.systemMillis = systemMillis;
@@ -58,6 +60,19 @@ public final class TimeOfDay {
   private long agreedMillis(long otherwise) {
     OptionalLong offset = agreedOffset;
     return offset.isPresent() ? monotonicMillis() + offset.getAsLong() : otherwise;
+  }
+
+  /**
+   * Returns false from a node's start until it has compared its clock with another, or serves
+   * without one. Decisions by date that cannot be undone must wait until then.
+   */
+  public boolean isChecked() {
+    return isChecked;
+  }
+
+  /** Sets what {@link #isChecked} returns. */
+  public void setChecked(boolean isChecked) {
+    this.isChecked = isChecked;
   }
 
   /** Sets the agreed time, as its distance from {@link #monotonicMillis}. */

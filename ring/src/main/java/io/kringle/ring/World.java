@@ -27,6 +27,11 @@ public interface World extends Scheduler {
    */
   long wallClock();
 
+  /** Returns whether {@link #wallClock} is {@linkplain TimeOfDay#isChecked checked}. */
+  default boolean isWallClockChecked() {
+    return true;
+  }
+
   /**
    * Passes the source of {@link #wallClock} to the code that compares it with other nodes. A real
    * node does so at once, and a simulated one before the first clock is skewed.

@@ -133,6 +133,75 @@ final class ClockSkewTest {
     assertThat(findings(1)).singleElement().asString().contains("behind the only other node");
   }
 
+  @ParameterizedTest
+  @CsvSource({"P30D", "-P30D"})
+  void ofTwoNodesTheOneThatStartsWithAWrongClockAdoptsTheAgreedTime(Duration error) {
+    ring.skew(0, Duration.ZERO);
+    ring.run(WHILE);
+    ring.crash(1);
+    ring.crash(0);
+    ring.skew(0, error);
+    ring.restart(0);
+    ring.run(WHILE);
+
+    assertSameTime(0, 2);
+    assertThat(ring.node(0).clock().now()).isBetween(start, start.plus(LONG));
+    assertThat(findings(0)).singleElement().asString().contains("the agreed time");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"P30D", "-P30D"})
+  void ofTwoNodesTheOneThatStartsDoesNotAdoptAClockThatWasOutvoted(Duration error) {
+    ring.skew(2, error);
+    ring.run(LONG);
+    ring.crash(1);
+    ring.crash(0);
+    ring.restart(0);
+    ring.run(WHILE);
+
+    assertThat(ring.node(0).clock().now()).isBetween(start, start.plus(LONG.multipliedBy(2)));
+  }
+
+  /** Depending on the order of the starts, a node leads before it has compared its clock. */
+  @ParameterizedTest
+  @CsvSource({"0, false", "1, false", "2, false", "0, true", "1, true", "2, true"})
+  void aStartWithAClockThatIsAheadRunsNoTaskEarlyAndExpiresNone(int wrong, boolean haveAllStopped) {
+    int right = (wrong + 1) % 3;
+    int down = (wrong + 2) % 3;
+    TaskOptions tomorrow = TaskOptions.DEFAULT.at(start.plus(Duration.ofDays(1)));
+    List<String> names = IntStream.range(0, 8).mapToObj(number -> "jobs " + number).toList();
+    for (String name : names) {
+      KringleQueue<String> queue = ring.node(right).tasks().queue(name, String.class);
+      queue.enqueue("plain", tomorrow).await();
+      queue.enqueue("expiring", tomorrow.expireAfter(Duration.ofHours(1))).await();
+      queue.schedules().put("daily", Schedule.cron("0 0 20 * *", "UTC"), "scheduled").await();
+    }
+    List<String> runs = new CopyOnWriteArrayList<>();
+    int client = ring.addClient();
+    names.forEach(name -> ring.node(client).tasks().queue(name, String.class).work(runs::add));
+    ring.skew(wrong, Duration.ZERO);
+    ring.run(WHILE);
+
+    ring.crash(down);
+    ring.crash(wrong);
+    ring.skew(wrong, MONTH);
+    if (haveAllStopped) {
+      ring.crash(right);
+    }
+    ring.restart(wrong);
+    if (haveAllStopped) {
+      ring.run(WHILE);
+      ring.restart(right);
+    }
+    ring.run(Duration.ofMinutes(2));
+    assertThat(runs).isEmpty();
+
+    ring.restart(down);
+    ring.timeOfDay(start.plus(Duration.ofDays(1)).minus(LONG));
+    ring.run(LONG.plus(Duration.ofMinutes(1)));
+    assertThat(runs).filteredOn("expiring"::equals).hasSameSizeAs(names);
+  }
+
   private void skew(int nodes, Duration offset) {
     IntStream.range(0, nodes).forEach(node -> ring.skew(node, offset));
   }

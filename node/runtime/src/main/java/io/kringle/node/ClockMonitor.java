@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 
 /**
  * Compares the node's wall clock ({@link SteadyClock}) with those of its neighbours, and makes
- * their median the node's {@link TimeOfDay}. Nodes never exchange agreed times, so an error cannot
- * circulate. A member compares once a minute. Members and clients also compare every second while
- * their system clock is off.
+ * their median the node's {@link TimeOfDay}. Another node's agreed time only breaks a tie between
+ * two clocks, so an error cannot circulate. A member compares once a minute, and every second until
+ * it first succeeds. Members and clients also compare every second while their system clock is off.
  */
 final class ClockMonitor implements RingListener {
   private static final Duration TICK = Duration.ofSeconds(1);
@@ -42,6 +42,9 @@ final class ClockMonitor implements RingListener {
 
   /** The other clocks of the current round, as their distances from the monotonic clock. */
   private final List<Long> offsets = new ArrayList<>();
+
+  /** The agreed times that came with them, in the same form. */
+  private final List<Long> agreements = new ArrayList<>();
 
   private int pending;
   private long dueAtMillis;
@@ -63,16 +66,20 @@ final class ClockMonitor implements RingListener {
       // A simulation starts the monitor only when it needs it.
       steady.trust();
     }
+    time.setChecked(steady.isTrusted());
     time.agree(steady.offset());
     dueAtMillis = time.monotonicMillis();
     context.ring().listen(this);
     context
         .routing()
         .onDeliver(
-            NodeMessage.ClockQuery.class,
-            (delivery, query, responder) ->
-                responder.reply(new NodeMessage.ClockReply(steady.millis())));
+            NodeMessage.ClockQuery.class, (delivery, query, responder) -> responder.reply(reply()));
     context.world().after(TICK, this::tick);
+  }
+
+  private NodeMessage.ClockReply reply() {
+    return new NodeMessage.ClockReply(
+        steady.millis(), time.isChecked() ? Optional.of(time.millis()) : Optional.empty());
   }
 
   private boolean isSkewed() {
@@ -93,6 +100,7 @@ final class ClockMonitor implements RingListener {
   private void tick() {
     if (!steady.isTrusted() && servesWithoutComparing()) {
       steady.trust();
+      time.setChecked(true);
     }
     steady.tick();
     compareIfDue();
@@ -112,7 +120,9 @@ final class ClockMonitor implements RingListener {
 
   /** A client has no period, since it would have to dial its leaves. */
   private void compareIfDue() {
-    boolean isDue = !context.ring().self().isClient() && time.monotonicMillis() >= dueAtMillis;
+    boolean isDue =
+        !context.ring().self().isClient()
+            && (time.monotonicMillis() >= dueAtMillis || !time.isChecked());
     if (pending > 0 || !(isDue || isOff || isSkewed() || disputeMillis.isPresent())) {
       return;
     }
@@ -124,6 +134,7 @@ final class ClockMonitor implements RingListener {
             .distinct()
             .toList();
     offsets.clear();
+    agreements.clear();
     pending = peers.size();
     if (peers.isEmpty()) {
       conclude();
@@ -143,10 +154,14 @@ final class ClockMonitor implements RingListener {
               long roundTrip = time.monotonicMillis() - sentAt;
               if (result instanceof Result.Ok<Message> ok
                   && ok.value() instanceof NodeMessage.ClockReply reply
-                  && reply.millis() >= 0
-                  && reply.millis() < MAX_MILLIS
+                  && isValid(reply.millis())
                   && roundTrip <= MAX_ROUND_TRIP.toMillis()) {
-                offsets.add(reply.millis() - sentAt - roundTrip / 2);
+                long repliedAt = sentAt + roundTrip / 2;
+                offsets.add(reply.millis() - repliedAt);
+                reply
+                    .agreedMillis()
+                    .filter(ClockMonitor::isValid)
+                    .ifPresent(agreed -> agreements.add(agreed - repliedAt));
               }
               if (--pending == 0 && !offsets.isEmpty()) {
                 conclude();
@@ -154,15 +169,20 @@ final class ClockMonitor implements RingListener {
             });
   }
 
-  /** Of two medians, the one nearer to the previous agreement is the clock that has not jumped. */
+  private static boolean isValid(long millis) {
+    return millis >= 0 && millis < MAX_MILLIS;
+  }
+
   private void conclude() {
     offsets.forEach(steady::compare);
     long own = steady.offset();
-    long previous = time.millis() - time.monotonicMillis();
     List<Long> all = Stream.concat(Stream.of(own), offsets.stream()).sorted().toList();
     long lower = all.get((all.size() - 1) / 2);
     long upper = all.get(all.size() / 2);
-    time.agree(Math.abs(lower - previous) <= Math.abs(upper - previous) ? lower : upper);
+    time.agree(breakTie(lower, upper));
+    if (!offsets.isEmpty()) {
+      time.setChecked(true);
+    }
     if (isSkewed() && !isOff) {
       context.world().report(Event.of("clock-skew").with("ahead", time.skewMillis() + "ms"));
     }
@@ -172,6 +192,19 @@ final class ClockMonitor implements RingListener {
             .filter(others -> others.size() == 1)
             .map(others -> own - others.get(0))
             .filter(ahead -> Math.abs(ahead) > TOLERANCE_MILLIS);
+  }
+
+  /**
+   * Of two medians, the one nearer to the previous agreement is the clock that has not jumped. A
+   * node that has just started takes that agreement from the others. If they have none either, the
+   * earlier time wins: it only delays tasks, whereas the later one would expire them.
+   */
+  private long breakTie(long lower, long upper) {
+    long previous =
+        time.isChecked()
+            ? time.millis() - time.monotonicMillis()
+            : agreements.stream().min(Long::compare).orElse(lower);
+    return Math.abs(lower - previous) <= Math.abs(upper - previous) ? lower : upper;
   }
 
   void health(HealthReport report) {

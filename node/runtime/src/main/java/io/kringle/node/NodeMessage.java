@@ -247,8 +247,12 @@ sealed interface NodeMessage extends Message {
   /** Asks a member for a {@link ClockReply}. */
   record ClockQuery() implements NodeMessage {}
 
-  /** A member's {@link SteadyClock}, in milliseconds since 1970. */
-  record ClockReply(long millis) implements NodeMessage {}
+  /**
+   * A member's {@link SteadyClock}, in milliseconds since 1970.
+   *
+   * @param agreedMillis its time of day, once that is checked
+   */
+  record ClockReply(long millis, @Added Optional<Long> agreedMillis) implements NodeMessage {}
 
   /** Asks the owner of an id for the number of hops that this message took. */
   record CountHops() implements NodeMessage {}

@@ -266,6 +266,11 @@ public final class SimulatedNode {
     }
 
     @Override
+    public boolean isWallClockChecked() {
+      return timeOfDay.isChecked();
+    }
+
+    @Override
     public void monitorTimeOfDay(Consumer<TimeOfDay> monitor) {
       clockMonitor = monitor;
       if (simulation.monitorsClocks()) {

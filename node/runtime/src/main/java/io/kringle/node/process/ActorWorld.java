@@ -37,6 +37,7 @@ final class ActorWorld implements World {
       new BootTimeClock(System::nanoTime, System::currentTimeMillis);
   private long now;
   private long wallClock;
+  private boolean isWallClockChecked;
 
   ActorWorld(
       ActorRef<ActorCommand> self,
@@ -58,6 +59,7 @@ final class ActorWorld implements World {
   long beginStep() {
     now = System.nanoTime();
     wallClock = timeOfDay.millis();
+    isWallClockChecked = timeOfDay.isChecked();
     return now;
   }
 
@@ -77,8 +79,14 @@ final class ActorWorld implements World {
   }
 
   @Override
+  public boolean isWallClockChecked() {
+    return isWallClockChecked;
+  }
+
+  @Override
   public void monitorTimeOfDay(Consumer<TimeOfDay> monitor) {
     monitor.accept(timeOfDay);
+    isWallClockChecked = timeOfDay.isChecked();
   }
 
   @Override

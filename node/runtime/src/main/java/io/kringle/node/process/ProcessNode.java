@@ -146,7 +146,7 @@ final class ProcessNode implements NodeInstance {
             InitialTokenImport.read(config.data()),
             this::call,
             this::tokenRejected,
-            runtime.timeOfDay()::instant);
+            runtime.timeOfDay());
     security.identification().useTokens(tokens);
     transport =
         bind(

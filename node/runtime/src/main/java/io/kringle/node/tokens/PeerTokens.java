@@ -8,9 +8,9 @@ import io.kringle.common.access.Grant;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.ring.Id;
+import io.kringle.ring.TimeOfDay;
 import io.kringle.transport.identity.AccessTokens;
 import java.net.InetAddress;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +26,7 @@ public final class PeerTokens implements AccessTokens {
   private final Supplier<Optional<String>> own;
   private final BiConsumer<String, String> onRejected;
   private final ClientAuthenticator clients;
+  private final TimeOfDay time;
 
   /**
    * Creates the tokens of an instance.
@@ -40,13 +41,14 @@ public final class PeerTokens implements AccessTokens {
       InitialTokens initial,
       Mailbox node,
       BiConsumer<String, String> onRejected,
-      InstantSource clock) {
+      TimeOfDay time) {
+    this.time = time;
     this.self = self;
     this.own = own;
     this.onRejected = onRejected;
     clients =
         new ClientAuthenticator(
-            claim -> lookUp(node, claim, initial.unstored()), System::nanoTime, clock);
+            claim -> lookUp(node, claim, initial.unstored()), System::nanoTime, time::instant);
   }
 
   /** Bypasses the queue of calls, so that a busy application does not keep clients out. */
@@ -74,19 +76,21 @@ public final class PeerTokens implements AccessTokens {
 
   @Override
   public CompletionStage<Verdict> verify(String presented, Id client, InetAddress from) {
+    boolean isClockChecked = time.isChecked();
     CompletionStage<Authenticator.Verdict> verdict =
         own.get().isPresent()
             ? clients.authenticateProof(presented, client.toString(), from)
             : clients.authenticateToken(presented, from);
-    return verdict.thenApply(PeerTokens::translate);
+    return verdict.thenApply(found -> translate(found, isClockChecked));
   }
 
-  private static Verdict translate(Authenticator.Verdict verdict) {
+  /** A rejection ends a client, and a clock that is ahead takes valid tokens for expired. */
+  private static Verdict translate(Authenticator.Verdict verdict, boolean isClockChecked) {
     if (verdict instanceof Authenticator.Verdict.Accepted accepted) {
       return new Verdict.Accepted(accepted.grant());
     }
     String reason = verdict.failure().orElseThrow();
-    return verdict instanceof Authenticator.Verdict.Rejected
+    return verdict instanceof Authenticator.Verdict.Rejected && isClockChecked
         ? new Verdict.Rejected(reason)
         : new Verdict.Deferred(reason);
   }

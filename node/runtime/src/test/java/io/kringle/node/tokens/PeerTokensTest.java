@@ -13,10 +13,10 @@ import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.VirtualRing;
 import io.kringle.ring.Id;
+import io.kringle.ring.TimeOfDay;
 import io.kringle.transport.identity.AccessTokens.Verdict;
 import java.net.InetAddress;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +38,7 @@ final class PeerTokensTest {
 
   private final VirtualRing ring = new VirtualRing(2);
   private final Kringle client = ring.addClient();
+  private final TimeOfDay time = new TimeOfDay(System::currentTimeMillis, System::nanoTime);
 
   @BeforeEach
   void issue() {
@@ -54,16 +55,26 @@ final class PeerTokensTest {
 
   private PeerTokens tokens(Id self, Optional<String> own, InitialTokens initial, int node) {
     return new PeerTokens(
-        self,
-        () -> own,
-        initial,
-        step -> step.run(ring.stack(node)),
-        (token, why) -> {},
-        InstantSource.system());
+        self, () -> own, initial, step -> step.run(ring.stack(node)), (token, why) -> {}, time);
   }
 
   private Verdict verify(PeerTokens tokens, String presented, Id from) {
     return ring.get(tokens.verify(presented, from, InetAddress.getLoopbackAddress()));
+  }
+
+  @Test
+  void defersATokenThatSeemsExpiredUntilTheClockIsChecked() {
+    ring.put(
+        CLAIM.key(),
+        "{'id':'%s','name':'app','created':'2026-01-01T00:00:00Z','expires':'%s','hash':'%s'}"
+            .formatted(ID, "2026-01-02T00:00:00Z", HASH)
+            .replace('\'', '"'));
+    PeerTokens member = tokens(ring.id(0), Optional.empty(), 0);
+
+    time.setChecked(false);
+    assertThat(verify(member, TOKEN, CALLER)).isInstanceOf(Verdict.Deferred.class);
+    time.setChecked(true);
+    assertThat(verify(member, TOKEN, CALLER)).isInstanceOf(Verdict.Rejected.class);
   }
 
   @Test

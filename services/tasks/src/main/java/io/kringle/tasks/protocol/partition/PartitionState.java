@@ -38,6 +38,9 @@ final class PartitionState implements TenantQueue.Source {
   /** The waiting tasks that are loaded at once before the tenant queues are discovered. */
   private static final int FIRST_TASKS_BYTES = 1 << 20;
 
+  /** The time after which work that is due by date looks again at an unchecked clock. */
+  static final long CLOCK_CHECK_MILLIS = 500;
+
   final ServiceContext context;
   final TasksConfig config;
 
@@ -192,8 +195,10 @@ final class PartitionState implements TenantQueue.Source {
 
   @Override
   public long untilDue(String position) {
-    long now = PartitionKeys.isByDate(position) ? wallClock() : now();
-    return PartitionKeys.due(position) - now;
+    if (!PartitionKeys.isByDate(position)) {
+      return PartitionKeys.due(position) - now();
+    }
+    return isWallClockChecked() ? PartitionKeys.due(position) - wallClock() : CLOCK_CHECK_MILLIS;
   }
 
   @Override
@@ -243,6 +248,11 @@ final class PartitionState implements TenantQueue.Source {
 
   long wallClock() {
     return context.host().world().wallClock();
+  }
+
+  /** Until it is, nothing starts or expires by date. */
+  boolean isWallClockChecked() {
+    return context.host().world().isWallClockChecked();
   }
 
   /** Persists that the arc's clock went back, so that the next leader knows. */

@@ -138,6 +138,9 @@ final class ScheduleRunner {
   }
 
   Optional<Long> untilDue() {
+    if (!partition.isWallClockChecked()) {
+      return Optional.of(PartitionState.CLOCK_CHECK_MILLIS);
+    }
     return active()
         .filter(known -> !held.contains(known.item().name()))
         .map(known -> known.item().next() - now(known.times()))
@@ -146,6 +149,9 @@ final class ScheduleRunner {
 
   /** Stops at a rejected change, as each try reads a body. The next tick continues. */
   void tick() {
+    if (!partition.isWallClockChecked()) {
+      return;
+    }
     followClock();
     List<Entry> due = active().filter(known -> known.item().next() <= now(known.times())).toList();
     if (!due.isEmpty() && !loader.isLoaded(() -> prefetchDue(due), () -> {})) {
