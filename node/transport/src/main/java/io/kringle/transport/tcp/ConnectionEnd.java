@@ -14,6 +14,11 @@ sealed interface ConnectionEnd {
     return this instanceof Refused || this instanceof OtherRing || this instanceof Duplicate;
   }
 
+  /** Whether another node than the wanted one has answered. */
+  default boolean isMisdirected() {
+    return reason().startsWith(refused(TransportContext.NOT_MEANT));
+  }
+
   /** The connection was closed, lost, or refused temporarily. */
   record Broken(String reason) implements ConnectionEnd {}
 

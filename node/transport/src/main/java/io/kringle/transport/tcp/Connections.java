@@ -124,10 +124,8 @@ final class Connections implements ConnectionListener {
     }
   }
 
-  /** A refusal by a stranger at a member's address does not apply to a tunnel to that member. */
-  private RefusalCache.Destination destination(Endpoint to, Optional<Id> wanted) {
-    return new RefusalCache.Destination(
-        to, wanted.filter(id -> links.tunnels.mayReroute(to, wanted)));
+  private RefusalCache.Dial destination(Endpoint to, Optional<Id> wanted) {
+    return new RefusalCache.Dial(to, wanted, links.tunnels.mayReroute(to, wanted));
   }
 
   Connection accept(Channel channel) {

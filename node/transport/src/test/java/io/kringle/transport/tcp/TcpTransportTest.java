@@ -218,6 +218,24 @@ class TcpTransportTest {
     assertThat(b.received).isEmpty();
   }
 
+  /** The voters of a replaced node keep sending to it until its successor has all data. */
+  @Test
+  void doesNotDialAReplacedNodeForEachMessageButReachesItsSuccessor() {
+    TestNode a = node("a");
+    TestNode successor = node("b");
+    Peer replaced = new Peer(Id.ofKey("c"), successor.endpoint(), 1);
+    int messages = 50;
+    for (int sent = 1; sent <= messages; sent++) {
+      int expected = sent;
+      a.send(replaced, new Numbered(sent));
+      eventually(() -> a.unreachable.size() == expected);
+    }
+    assertThat(successor.stats().refusedHandshakes()).isLessThan(messages / 2);
+
+    a.send(successor.self(), new Numbered(0));
+    eventually(() -> successor.numbers().equals(List.of(0)));
+  }
+
   @Test
   void messageToSelfIsDelivered() {
     TestNode a = node("a");
