@@ -26,6 +26,7 @@ import io.kringle.storage.table.TableStorage;
 import io.kringle.storage.table.WriteLatency;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -427,7 +428,11 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
     long now = System.nanoTime();
     if (tables.writtenBytes() - measuredAtBytes >= MEASURE_BYTES
         || now - measuredAt >= MEASURE_NANOS) {
-      freeBytes = freeSpace.measured(directory.toFile().getUsableSpace(), now);
+      long usableBytes = directory.toFile().getUsableSpace();
+      if (usableBytes == 0) {
+        fault.unlessFaulty(this::checkDirectoryExists);
+      }
+      freeBytes = freeSpace.measured(usableBytes, now);
       measuredAt = now;
       measuredAtBytes = tables.writtenBytes();
     }
@@ -440,6 +445,13 @@ public final class RocksStorage extends TableStorage implements SyncMetrics, Rea
       });
     }
     return space;
+  }
+
+  /** A missing directory has no usable space, and RocksDB would go on writing to deleted files. */
+  private void checkDirectoryExists() throws IOException {
+    if (Files.notExists(directory)) {
+      throw new IOException("the directory was deleted or unmounted; restart the node");
+    }
   }
 
   /** After a failure there is no pressure, so that writers get the error instead of waiting. */

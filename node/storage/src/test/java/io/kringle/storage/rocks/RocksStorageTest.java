@@ -269,6 +269,17 @@ final class RocksStorageTest extends StorageContract {
         .hasMessageContaining("storage directory " + file);
   }
 
+  @Test
+  void reportsADeletedDirectoryAsAFailureBeforeAnyWriteFails() throws Exception {
+    Path directory = temporary.resolve("deleted");
+    RocksStorage storage = open(directory, Durability.OS);
+    deleteTree(directory);
+
+    Await.await().until(() -> storage.space().isLow());
+    assertThat(storage.failure()).get().asString().contains(directory + ": the directory was");
+    storage.close();
+  }
+
   @ParameterizedTest
   @EnumSource(Durability.class)
   @Tag("integration")
