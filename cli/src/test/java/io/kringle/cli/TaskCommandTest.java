@@ -210,4 +210,25 @@ class TaskCommandTest {
     assertThat(run("serve", "typo", "no-such-program")).isEqualTo(Exit.USAGE);
     assertThat(err.toString()).contains("cannot run '/no/such'", "no such program in PATH");
   }
+
+  @Test
+  void aProgramThatCannotStartEndsTheWorkerAndUsesNoAttempt()
+      throws IOException, InterruptedException {
+    Path script = Files.writeString(directory.resolve("crlf.sh"), "#!/bin/sh\r\ncat\r\n");
+    assertThat(script.toFile().setExecutable(true)).isTrue();
+    String id = add("unstartable", "hello", TaskOptions.DEFAULT.maxAttempts(1));
+    Path log = directory.resolve("crlf.log");
+    Process worker =
+        JvmNode.launch(
+            log,
+            Main.class.getName(),
+            List.of("task", "work", "--node", url(), "unstartable", "--", script.toString()));
+    running.add(worker);
+
+    Await.await().until(() -> !worker.isAlive());
+    assertThat(worker.waitFor()).isEqualTo(Exit.FAILED);
+    assertThat(log).content().contains("cannot start '" + script, "Windows line ending");
+    work("unstartable", "cat");
+    await("unstartable", id, TaskState.DONE);
+  }
 }

@@ -7,6 +7,7 @@ import io.kringle.cli.process.ProcessTree;
 import io.kringle.cli.process.Watchdog;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.worker.CommandEnvironment;
+import io.kringle.cli.worker.Executables;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -80,12 +81,16 @@ final class LeasedCommand {
     return supervise(process, lease, watchdog);
   }
 
-  private Process start(DetachedLease granted) throws IOException {
+  private Process start(DetachedLease granted) {
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
     CommandEnvironment.restore(builder.environment());
     builder.environment().put("KRINGLE_FENCE", Long.toString(granted.token()));
     builder.environment().put("KRINGLE_RESOURCE", granted.resource());
-    return processes.start(builder);
+    try {
+      return processes.start(builder);
+    } catch (IOException noProcess) {
+      throw Executables.cannotStart(command.get(0), noProcess);
+    }
   }
 
   private int supervise(Process process, RenewedLease lease, Watchdog watchdog)

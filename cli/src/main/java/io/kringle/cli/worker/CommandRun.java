@@ -82,10 +82,12 @@ final class CommandRun {
    * Runs the command and returns its output, or empty if that exceeds {@code maxBytes}.
    *
    * @param heartbeat runs when the command has printed something; empty if that is no heartbeat
-   * @throws FailedException if the command cannot start, exits with a non-zero code, or is killed
+   * @throws FailedException if the command exits with a non-zero code, is killed, or cannot be
+   *     given this input
+   * @throws IOException if the system cannot start the command, which is no fault of the input
    */
   Optional<byte[]> run(CommandGuard guard, int maxBytes, Optional<Runnable> heartbeat)
-      throws FailedException, InterruptedException {
+      throws FailedException, IOException, InterruptedException {
     try (CommandGuard.Guarded guarded = guard.add(processes, timeout, this::cancel)) {
       Process started = start();
       guarded.started(started);
@@ -97,8 +99,6 @@ final class CommandRun {
             }
           };
       return collect(started, maxBytes, onProgress);
-    } catch (IOException noProcess) {
-      throw new FailedException("cannot start the command: " + noProcess.getMessage());
     }
   }
 

@@ -7,6 +7,7 @@ import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.ReconnectingStream;
 import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.cli.support.CommandFailure;
 import io.kringle.common.io.DaemonThreads;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.WorkJson;
@@ -65,6 +66,9 @@ public final class CommandWorker {
   private volatile CountDownLatch streamEnded = new CountDownLatch(0);
 
   private volatile boolean isStopping;
+
+  /** Why the program did not start. The worker then returns its work, and ends. */
+  private volatile Optional<CommandFailure> startFailure = Optional.empty();
 
   /** The kind of work. */
   public enum Kind {
@@ -135,6 +139,9 @@ public final class CommandWorker {
     cancelAll();
     // The next stream starts with all slots free.
     awaitCommands();
+    if (startFailure.isPresent()) {
+      throw startFailure.get();
+    }
     return !isStopping;
   }
 
@@ -249,6 +256,10 @@ public final class CommandWorker {
                 : "kringle: " + failed.getMessage());
       }
       send(resultPath + report.query(), report.body());
+    } catch (IOException noProcess) {
+      startFailure = Optional.of(Executables.cannotStart(options.command.get(0), noProcess));
+      isStopping = true;
+      returnWork(resultPath);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

@@ -2,6 +2,7 @@ package io.kringle.cli.worker;
 
 import io.kringle.cli.support.CommandFailure;
 import java.io.File;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
@@ -24,6 +25,14 @@ public final class Executables {
           program,
           "there is no such program in PATH");
     }
+  }
+
+  /** Explains a failed start. The system also reports a missing interpreter as a missing file. */
+  public static CommandFailure cannotStart(String program, IOException cause) {
+    return CommandFailure.failed(
+        ("cannot start '%s'; if it is a script, check that its first line names an installed"
+                + " interpreter, and has no Windows line ending (%s)")
+            .formatted(program, cause.getMessage()));
   }
 
   private static void requireAny(Stream<File> files, String program, String reason) {
