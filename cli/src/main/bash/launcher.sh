@@ -149,8 +149,8 @@ launch() {
     # Keys and messages are UTF-8 on their way out too.
     -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8
   )
-  # Java reads the first two by itself. A default here would override them, or conflict with them.
-  user_options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${KRINGLE_JAVA_OPTS:-}"
+  # Java reads the first three by itself. A default here would override them, or conflict with them.
+  user_options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-} ${KRINGLE_JAVA_OPTS:-}"
   if [[ ! $user_options =~ -XX:\+Use[[:alnum:]]+GC([[:space:]]|$) ]]; then options+=(-XX:+UseSerialGC); fi
 
   classes=$classes_directory/classes-$release.jsa

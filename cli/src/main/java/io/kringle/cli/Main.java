@@ -7,6 +7,7 @@ import io.kringle.cli.support.StandardOutput;
 import io.kringle.cli.support.VersionProvider;
 import io.kringle.common.io.Logs;
 import io.kringle.node.operations.OperationFailure;
+import io.kringle.node.spi.ApiFailures;
 import java.io.CharConversionException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -85,7 +86,11 @@ public final class Main {
 
   private static void die(Throwable failure) {
     try {
-      Logs.printLast(() -> System.err.println("kringle: " + failure));
+      String reason =
+          failure instanceof NoClassDefFoundError
+              ? ApiFailures.cannotStart(failure).getMessage()
+              : failure.toString();
+      Logs.printLast(() -> System.err.println("kringle: " + reason));
     } finally {
       Runtime.getRuntime().halt(Exit.FAILED);
     }

@@ -400,7 +400,8 @@ class ScriptTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"KRINGLE_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
+  @ValueSource(
+      strings = {"KRINGLE_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
   void userOptionsOverrideTheCollectorAndTheHeap(String variable)
       throws IOException, InterruptedException {
     for (String heap : List.of("-Xms1g", "-Xmx1g")) {
