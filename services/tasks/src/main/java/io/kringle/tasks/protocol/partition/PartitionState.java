@@ -198,7 +198,8 @@ final class PartitionState implements TenantQueue.Source {
     if (!PartitionKeys.isByDate(position)) {
       return PartitionKeys.due(position) - now();
     }
-    return isWallClockChecked() ? PartitionKeys.due(position) - wallClock() : CLOCK_CHECK_MILLIS;
+    long millis = PartitionKeys.due(position) - wallClock();
+    return isWallClockChecked() ? millis : Math.max(millis, CLOCK_CHECK_MILLIS);
   }
 
   @Override

@@ -237,7 +237,8 @@ final class ScheduleRunner {
     return partition
         .positionOf(task)
         .filter(position -> PartitionKeys.isByDate(position) && !partition.isClaimed(position))
-        .filter(position -> partition.untilDue(position) > SKEW_MILLIS)
+        .filter(position ->
+            partition.isWallClockChecked() && partition.untilDue(position) > SKEW_MILLIS)
         .isPresent();
   }
 
