@@ -197,7 +197,7 @@ final class ClockMonitor implements RingListener {
   /**
    * Of two medians, the one nearer to the previous agreement is the clock that has not jumped. A
    * node that has just started takes that agreement from the others. If they have none either, the
-   * earlier time wins: it only delays tasks, whereas the later one would expire them.
+   * earlier time wins: it may delay or repeat tasks, whereas the later one would expire them.
    */
   private long breakTie(long lower, long upper) {
     long previous =

@@ -364,6 +364,36 @@ final class SchedulesTest {
     assertThat(times()).contains("2026-01-01T00:01:00Z", "2026-01-01T00:02:00Z");
   }
 
+  @ParameterizedTest
+  @CsvSource({"-P30D, false", "-P30D, true", "-PT1H, false", "-PT1H, true"})
+  void aWaitingTaskSurvivesAClockThatIsBehind(Duration error, boolean overlaps) {
+    Schedule schedule = Schedule.cron("* * * * *", "UTC");
+    put(overlaps ? schedule.overlapping() : schedule);
+    cluster.run(Duration.ofSeconds(70));
+    String waiting = find().lastTask().orElseThrow();
+    setClocks(error);
+    cluster.run(MINUTE.multipliedBy(3));
+    setClocks(Duration.ZERO);
+    work();
+    cluster.run(MINUTE);
+    assertThat(runs).extracting(Run::id).containsOnlyOnce(waiting);
+  }
+
+  @Test
+  void aTaskThatWasAddedEarlyRunsBeforeTheNextOccurrenceAndSkipsNone() {
+    takes = Duration.ofSeconds(20);
+    setClocks(Duration.ofDays(30));
+    put(Schedule.cron("* * * * *", "UTC"));
+    cluster.run(Duration.ofSeconds(70));
+    setClocks(Duration.ZERO);
+    work();
+    cluster.run(MINUTE);
+    assertThat(times()).containsExactly("2026-01-31T00:01:00Z");
+    cluster.run(Duration.ofSeconds(65));
+    assertThat(times())
+        .containsExactly("2026-01-31T00:01:00Z", "2026-01-01T00:02:00Z", "2026-01-01T00:03:00Z");
+  }
+
   @Test
   void puttingAScheduleAgainEndsItsWaitForAClockThatWasSetBack() {
     Schedule schedule = Schedule.cron("* * * * *", "UTC");

@@ -151,7 +151,7 @@ final class CompletionBatch {
     }
   }
 
-  /** Moves a task that has left the fair queue to a later time. */
+  /** Moves a waiting task to a time shortly after now, by the arc's clock. */
   void postpone(CollectionView.Found<OpenTask> task) {
     vacate(task.item(), task.key());
     requeue(task.item(), now + POSTPONEMENT_MILLIS);

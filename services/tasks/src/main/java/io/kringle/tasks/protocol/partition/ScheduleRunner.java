@@ -164,7 +164,7 @@ final class ScheduleRunner {
         Comparator.comparingLong(
             known -> known.item().next() - (known.times().isByDate() ? byDate : byArc));
     for (Entry known : due.stream().sorted(mostOverdueFirst).toList()) {
-      if (!expireIfLate(known.item().lastTask()) || !new Firing(known).make()) {
+      if (!unblock(known.item()) || !new Firing(known).make()) {
         return;
       }
     }
@@ -208,7 +208,11 @@ final class ScheduleRunner {
   private void prefetchDue(List<Entry> due) {
     due.forEach(this::prefetchWithBody);
     completer.prefetchDrops(
-        due.stream().map(known -> known.item().lastTask()).filter(this::isLate).toList());
+        due.stream()
+            .map(Entry::item)
+            .filter(item -> isLate(item.lastTask()) || isBlockedByLaterDate(item))
+            .map(ScheduleState::lastTask)
+            .toList());
   }
 
   private void prefetchWithBody(Entry known) {
@@ -221,25 +225,32 @@ final class ScheduleRunner {
   }
 
   /**
-   * Expires a task that can no longer start; without a worker it would stay open and block its
-   * schedule. Returns false if the change is rejected; the next tick retries.
+   * Keeps a schedule's previous task from blocking it for good: expires the task if it can no
+   * longer start, and makes it due if it waits for a later date. Returns false if the change is
+   * rejected; the next tick retries.
    */
-  private boolean expireIfLate(String task) {
-    return !isLate(task) || completer.expired(List.of(task));
+  private boolean unblock(ScheduleState item) {
+    String task = item.lastTask();
+    return isLate(task)
+        ? completer.expired(List.of(task))
+        : !isBlockedByLaterDate(item) || completer.makeDue(task);
   }
 
   private boolean isLate(String task) {
-    return untilExpiry(task).filter(millis -> millis <= 0).isPresent() || isPremature(task);
+    return untilExpiry(task).filter(millis -> millis <= 0).isPresent();
   }
 
-  /** Returns whether a task was added by a clock that was ahead, and now waits for its date. */
-  private boolean isPremature(String task) {
-    return partition
-        .positionOf(task)
-        .filter(position -> PartitionKeys.isByDate(position) && !partition.isClaimed(position))
-        .filter(position ->
-            partition.isWallClockChecked() && partition.untilDue(position) > SKEW_MILLIS)
-        .isPresent();
+  /**
+   * Returns whether the time has gone back since the previous task was added. Either time may be
+   * the wrong one, so the task must not be dropped.
+   */
+  private boolean isBlockedByLaterDate(ScheduleState item) {
+    return !item.overlaps()
+        && partition
+            .positionOf(item.lastTask())
+            .filter(position -> PartitionKeys.isByDate(position) && !partition.isClaimed(position))
+            .filter(position -> partition.untilDue(position) > SKEW_MILLIS)
+            .isPresent();
   }
 
   /** Returns the milliseconds until a task expires; empty if it has started, or cannot expire. */
@@ -313,12 +324,14 @@ final class ScheduleRunner {
 
     /**
      * Returns whether this occurrence waits for the previous task instead of being skipped. It does
-     * while the schedule catches up, and if that task may expire before the next occurrence.
+     * while the schedule catches up, if that task is for a later date, and if it may expire before
+     * the next occurrence.
      */
     private boolean waitsForLast() {
       long untilLater = times.next(time) - now;
       return isMissed()
           || caughtUp > 0
+          || (times.isByDate() && last > time)
           || untilExpiry(lastTask).filter(millis -> millis < untilLater).isPresent();
     }
 

@@ -124,6 +124,17 @@ final class TaskCompleter {
     }
   }
 
+  /** Makes a waiting task due shortly, whatever its date. Returns false if that is rejected. */
+  boolean makeDue(String id) {
+    List<CollectionView.Found<TaskItem.OpenTask>> found =
+        partition
+            .positionOf(id)
+            .flatMap(at -> partition.taskAt(at).map(task -> new CollectionView.Found<>(at, task)))
+            .stream()
+            .toList();
+    return proposeAll(found, CompletionBatch::postpone).isEmpty();
+  }
+
   /** Expires tasks, at most one per lane. If that is rejected, requeues them and returns false. */
   boolean expired(List<String> ids) {
     if (proposeAll(ids, (batch, id) -> batch.drop(id, TaskState.EXPIRED, EXPIRED_REASON))
