@@ -14,7 +14,7 @@ import java.time.Duration;
 public record TasksConfig(
     Duration workerLease, Duration retention, int maxRetained, Backoff backoff) {
   /** Leaves time for a long poll of a worker, and for a retry of it. */
-  private static final Duration MIN_LEASE = Duration.ofSeconds(4);
+  public static final Duration MIN_LEASE = Duration.ofSeconds(4);
 
   private static final Duration MAX_LEASE = Duration.ofHours(1);
   private static final int MAX_RETAINED = 100_000;

@@ -8,6 +8,7 @@ import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.TaskStatus;
+import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;
 import io.kringle.tasks.TaskPerformer.Run;
 import java.time.Duration;
@@ -16,11 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** The order of tasks in lanes. */
 final class LanesTest {
+  private static final TaskOptions ONCE_IN_LANE = TaskOptions.DEFAULT.lane("a").maxAttempts(1);
+
   private final QueueFixture fixture = new QueueFixture(4, 4);
 
   private String enqueue(String body, String lane) {
@@ -104,6 +108,82 @@ final class LanesTest {
     assertThat(fixture.cancel(good)).isTrue();
     fixture.awaitRuns(4);
     assertThat(fixture.runs.get(3).id()).isEqualTo(bad.id());
+  }
+
+  @Test
+  void pausedWorkerDoesNotStartTaskThatItsLaneHasPassed() {
+    fixture.work(1, 1, QueueFixture::succeed);
+    fixture.cluster.run(Duration.ofSeconds(1));
+
+    pauseWorker(Duration.ofSeconds(8));
+    String first = fixture.enqueue("first", ONCE_IN_LANE).id();
+
+    assertOnlyNextTaskRuns(first);
+  }
+
+  @Test
+  void pausedWorkerDoesNotStartTaskThatWaitedForCapacity() {
+    ScarceCapacity performer = new ScarceCapacity();
+    fixture.node(1).work(1, performer);
+    fixture.cluster.run(Duration.ofSeconds(1));
+    String first = fixture.enqueue("first", ONCE_IN_LANE).id();
+    assertThat(fixture.cluster.run(() -> performer.isAsked, QueueFixture.LONG)).isTrue();
+
+    pauseWorker(Duration.ofSeconds(8));
+
+    assertOnlyNextTaskRuns(first);
+  }
+
+  @Test
+  void taskThatArrivesLateWithinTheLeaseKeepsItsAttempt() {
+    fixture.work(1, 1, QueueFixture::succeed);
+    fixture.cluster.run(Duration.ofMillis(100));
+
+    pauseWorker(Duration.ofMillis(3_500));
+    String first = fixture.enqueue("first", ONCE_IN_LANE).id();
+    fixture.cluster.run(QueueFixture.LONG);
+
+    assertThat(fixture.bodies()).containsExactly("first");
+    assertThat(fixture.find(first).state()).isEqualTo(TaskState.DONE);
+  }
+
+  private void pauseWorker(Duration duration) {
+    fixture.cluster.simulation.pause(fixture.node(1).peer.id(), duration);
+  }
+
+  private void assertOnlyNextTaskRuns(String lost) {
+    fixture.enqueue("next", ONCE_IN_LANE);
+    fixture.work(2, 1, QueueFixture::succeed);
+    fixture.cluster.run(QueueFixture.LONG);
+
+    assertThat(fixture.find(lost).state()).isEqualTo(TaskState.DEAD);
+    assertThat(fixture.bodies()).containsExactly("next");
+  }
+
+  /** Has no capacity for its first task until 50 ms later. */
+  private final class ScarceCapacity implements TaskPerformer {
+    private final TaskPerformer handler = fixture.performer(fixture.node(1), QueueFixture::succeed);
+    boolean isAsked;
+
+    @Override
+    public boolean reserve(Runnable later) {
+      if (isAsked) {
+        return true;
+      }
+      isAsked = true;
+      fixture.node(1).world.after(Duration.ofMillis(50), later);
+      return false;
+    }
+
+    @Override
+    public void perform(Run run, Consumer<Outcome> done) {
+      handler.perform(run, done);
+    }
+
+    @Override
+    public void revoked(Run run) {
+      handler.revoked(run);
+    }
   }
 
   /** The order survives leaders that come and go. */

@@ -165,17 +165,14 @@ final class TaskChecker {
     task.ranAs = Optional.of(run.id());
     long waited = (long) ((context.now() - task.at) * FASTEST_CLOCK);
     if (waited < task.options.delay().toNanos()) {
-      context.fail("task %s started %d ms too early".formatted(task.body, early(task, waited)));
+      context.fail("%s started %d ms too early".formatted(task.body, early(task, waited)));
     }
     retries.violation(run, task.options.retryPolicy(), context.now()).ifPresent(context::fail);
     if (run.attempt() > task.options.maxAttempts()) {
       context.fail(run + " exceeds the maximum number of attempts");
     }
     List<Attempt> before = attempts.computeIfAbsent(task.body, none -> new ArrayList<>());
-    // A paused node may start an attempt long after a later attempt has replaced it.
-    if (before.stream().allMatch(each -> each.run.attempt() <= run.attempt())) {
-      checkLane(task);
-    }
+    checkLane(task);
     if (before.stream().anyMatch(each -> each.counts() && each.run.attempt() == run.attempt())) {
       context.fail(run + " repeats the number of an earlier attempt");
     }
@@ -198,7 +195,7 @@ final class TaskChecker {
           .filter(other -> other.hasBegun && other.options.lane().equals(task.options.lane()))
           .filter(other -> other.at > task.acknowledgedAt)
           .findFirst()
-          .map(other -> "task " + other.body + " overtook " + task.body + " in their FIFO lane")
+          .map(other -> other.body + " overtook " + task.body + " in their FIFO lane")
           .ifPresent(context::fail);
     }
   }
@@ -270,7 +267,7 @@ final class TaskChecker {
     }
     if (status.state() == TaskState.CANCELLED ? !task.mayBeCancelled : task.isCancelled) {
       context.fail(
-          "the final state of task %s contradicts the responses to the requests to cancel it: %s"
+          "the final state of %s contradicts the responses to the requests to cancel it: %s"
               .formatted(task.body, task.said));
     } else if (status.state() == TaskState.EXPIRED) {
       checkExpiry(task);

@@ -28,6 +28,10 @@ final class Attempt {
   private final PartitionPoller poller;
   private final QueueWorker work;
   private final World world;
+
+  /** The latest start, by {@link World#clock}. */
+  private final long startBy;
+
   private State state = State.WAITING;
   private long begunAt;
   private long finishedBefore;
@@ -39,8 +43,9 @@ final class Attempt {
     OVER
   }
 
-  Attempt(PartitionPoller poller, TaskMessage.Assignment task) {
+  Attempt(PartitionPoller poller, TaskMessage.Assignment task, long startBy) {
     this.poller = poller;
+    this.startBy = startBy;
     work = poller.work;
     world = work.node.world();
     localId = task.id();
@@ -61,6 +66,11 @@ final class Attempt {
   /** Returns the task to the queue without using up an attempt. */
   void giveBack() {
     end(new Outcome.Returned());
+  }
+
+  /** Returns false once the leader may have given the attempt up, as after a long pause. */
+  boolean mayBegin() {
+    return world.clock() - startBy <= 0;
   }
 
   void begin() {

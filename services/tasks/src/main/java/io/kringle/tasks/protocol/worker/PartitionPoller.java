@@ -6,6 +6,7 @@ import io.kringle.common.Timer;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Id;
 import io.kringle.tasks.TaskPerformer;
+import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;
 import java.time.Duration;
@@ -18,8 +19,9 @@ import java.util.Map;
  * Polls one partition of a queue for tasks to run, and reports their results. One poll and one
  * report are in flight at a time, except for the final poll when the worker stops.
  *
- * <p>Invariant: every assigned attempt is in {@link #held} until its result is committed or it is
- * revoked. The leader thus resends no attempt that is here, and a duplicate starts only once.
+ * <p>Invariants: every accepted attempt is in {@link #held} until its result is committed or it is
+ * revoked. The leader thus resends no attempt that is here, and a duplicate starts only once. An
+ * attempt starts only within {@link #START_WINDOW} of the poll that fetched it.
  */
 final class PartitionPoller {
 
@@ -30,6 +32,13 @@ final class PartitionPoller {
 
   /** The interval at which a worker without free slots renews its lease. */
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
+
+  /**
+   * A poll renews the worker's lease no earlier than it is sent. After this time the leader may
+   * have given its attempts up, and started later tasks of their lanes. The rest of the lease
+   * allows for clocks of different speeds.
+   */
+  private static final Duration START_WINDOW = TasksConfig.MIN_LEASE.minusSeconds(1);
 
   private final ServiceHost node;
   final QueueWorker work;
@@ -127,10 +136,11 @@ final class PartitionPoller {
             waits,
             List.copyOf(held.keySet()),
             work.progress.isAvoided(node.world().now()));
-    work.client.poll(collection, request, result -> onPollResponse(slots, result));
+    long startBy = node.world().clock() + START_WINDOW.toNanos();
+    work.client.poll(collection, request, result -> onPollResponse(slots, startBy, result));
   }
 
-  private void onPollResponse(int slots, Result<TaskMessage.PollResponse> result) {
+  private void onPollResponse(int slots, long startBy, Result<TaskMessage.PollResponse> result) {
     if (result instanceof Result.Ok<TaskMessage.PollResponse> ok) {
       TaskMessage.PollResponse response = ok.value();
       lastContact = node.world().now();
@@ -139,12 +149,15 @@ final class PartitionPoller {
         work.partitions(response.partitions());
       }
       response.revoked().forEach(this::revoke);
-      response.assignments().forEach(this::arrived);
-      if (isStopped && pollsInFlight == 1 && !response.assignments().isEmpty()) {
-        // A response carries one commit. Later attempts must be fetched to be returned unused.
+      boolean isLate = node.world().clock() - startBy > 0;
+      if (!isLate) {
+        response.assignments().forEach(task -> arrived(task, startBy));
+      }
+      if ((isLate || isStopped) && pollsInFlight == 1 && !response.assignments().isEmpty()) {
+        // The leader resends the attempts of a late response that are still valid. A response
+        // carries only one commit, so a stopped worker must fetch the rest to return them unused.
         ask(0, false);
       }
-
     } else {
       // An unreachable partition must not keep slots from the others.
       hasBacklog = false;
@@ -176,11 +189,11 @@ final class PartitionPoller {
     }
   }
 
-  private void arrived(TaskMessage.Assignment task) {
+  private void arrived(TaskMessage.Assignment task, long startBy) {
     if (held.containsKey(task.token())) {
       return;
     }
-    Attempt attempt = new Attempt(this, task);
+    Attempt attempt = new Attempt(this, task, startBy);
     held.put(task.token(), attempt);
     running++;
     if (returning > 0) {

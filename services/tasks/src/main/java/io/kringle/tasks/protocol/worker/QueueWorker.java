@@ -136,8 +136,13 @@ public final class QueueWorker {
     beginSome();
   }
 
+  /** An attempt that is too old to begin stays, with those behind it, until they are returned. */
   private void beginSome() {
-    while (!isStopped && running < concurrency && !waiting.isEmpty() && reserve()) {
+    while (!isStopped
+        && running < concurrency
+        && !waiting.isEmpty()
+        && waiting.element().mayBegin()
+        && reserve()) {
       running++;
       waiting.remove().begin();
     }
