@@ -27,7 +27,7 @@ public record RingObserver(ReplicationContext node, RaftGroups groups, RecoveryF
   @Override
   public void arrived(Peer peer) {
     node.leavingPeers.remove(peer);
-    node.deadSince.remove(peer.id());
+    node.liveness.markAlive(peer);
     if (node.absences.hasNotice(peer)) {
       node.absences.remove(peer);
       groups.all().forEach(group -> group.leadership().ifPresent(lead -> lead.returned(peer)));
@@ -42,7 +42,7 @@ public record RingObserver(ReplicationContext node, RaftGroups groups, RecoveryF
 
   @Override
   public void lost(Peer peer) {
-    node.liveness.markLost(peer);
+    node.liveness.markLost(peer, node.world.now());
   }
 
   @Override

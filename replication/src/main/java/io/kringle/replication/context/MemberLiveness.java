@@ -18,14 +18,25 @@ import java.util.function.Predicate;
  */
 public final class MemberLiveness {
   private final RingView ring;
-  private final Map<Id, Peer> dead = new TreeMap<>();
+  private final Map<Id, Death> dead = new TreeMap<>();
+
+  private record Death(Peer peer, long foundAt) {}
 
   MemberLiveness(RingView ring) {
     this.ring = ring;
   }
 
-  public void markLost(Peer peer) {
-    dead.put(peer.id(), peer);
+  /** Records a death. Finding the same node dead again keeps the time of the first finding. */
+  public void markLost(Peer peer, long now) {
+    dead.merge(
+        peer.id(),
+        new Death(peer, now),
+        (known, found) -> Configuration.same(known.peer(), peer) ? known : found);
+  }
+
+  /** Returns since when a member that the ring reports as failed has been dead. */
+  long deadSince(Peer member, long now) {
+    return dead.computeIfAbsent(member.id(), _ -> new Death(member, now)).foundAt();
   }
 
   public void markAlive(Peer peer) {
@@ -33,7 +44,7 @@ public final class MemberLiveness {
   }
 
   public void retainOnly(Predicate<Peer> members) {
-    dead.values().removeIf(members.negate());
+    dead.values().removeIf(death -> !members.test(death.peer()));
   }
 
   /** Whether the ring monitors this member, so that its failure would be detected. */

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Holds the services and state that all replicas of one node share. */
@@ -60,9 +59,6 @@ public final class ReplicationContext extends RequestContext {
 
   /** The members that are temporarily absent or about to be, including this node. */
   public final Absences absences = new Absences();
-
-  /** When each dead leaf was first seen dead; it stays a member for a while. */
-  public final Map<Id, Long> deadSince = new TreeMap<>();
 
   /** When each recent leaf departed, whether or not it shared a group with this node. */
   private final Map<Peer, Long> departedAt = new BoundedMap<>(MAX_DEPARTED);
@@ -338,7 +334,7 @@ public final class ReplicationContext extends RequestContext {
     if (!ring.isFailed(member.id())) {
       return false;
     }
-    long since = deadSince.computeIfAbsent(member.id(), id -> world.now());
+    long since = liveness.deadSince(member, world.now());
     return world.now() - since < config.replaceAfter().toNanos();
   }
 

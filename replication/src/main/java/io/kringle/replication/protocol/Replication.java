@@ -350,7 +350,6 @@ public final class Replication {
     storageRecovery.ifPresent(StorageRecovery::tick);
     spaceMonitor.tick();
     initialReplicas.tick();
-    node.deadSince.keySet().removeIf(id -> !node.ring.isFailed(id));
     node.liveness.retainOnly(node::isGroupMember);
     for (RaftGroup group : List.copyOf(groups.all())) {
       if (group.replica.isAlive()) {

@@ -47,6 +47,7 @@ final class FullStackTest {
   private final KryoCodec wire = codec();
   private Simulation simulation = new Simulation(77, message -> wire.decode(wire.encode(message)));
   private final List<Node> nodes = new ArrayList<>();
+  private ReplicationConfig config = ReplicationConfig.DEFAULT;
 
   private static KryoCodec codec() {
     Schema schema = new Schema();
@@ -87,8 +88,7 @@ final class FullStackTest {
       KryoCodec codec = codec();
       ring = new Ring(world, RingConfig.DEFAULT, peer, new RememberedPeers());
       router = new Router(world, codec, ring, RouterConfig.DEFAULT);
-      replication =
-          new Replication(world, codec, ring, router, ReplicationConfig.DEFAULT, disk.open(world));
+      replication = new Replication(world, codec, ring, router, config, disk.open(world));
       replication.start();
       return new Inbound() {
         @Override
@@ -206,6 +206,34 @@ final class FullStackTest {
     }
     long leading = nodes.stream().filter(node -> node.replication.stats().leading() > 0).count();
     assertThat(leading).as("each node leads what it owns").isEqualTo(6);
+  }
+
+  /** The ring forgets a dead node after 20 s. Any message to it then finds it dead anew. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void findingAReplacedNodeDeadAgainDoesNotRestartTheCopy(boolean reusesAddress) {
+    int records = 300;
+    config = LimitedTransfer.of(config, 1_000, 2_000).withLog(20, 100_000);
+    while (nodes.size() < 3) {
+      add();
+    }
+    for (int i = 0; i < records; i++) {
+      assertThat(nodes.get(0).put("key " + i, "v".repeat(1_000)).isOk()).isTrue();
+    }
+    Peer dead = nodes.get(2).peer;
+    simulation.vanish(dead.id());
+    simulation.run(Duration.ofSeconds(15));
+    Endpoint address = reusesAddress ? dead.endpoint() : new Endpoint("10.0.0.3", 1_000);
+    nodes.set(2, new Node(new Peer(Id.ofKey("replacement"), address, 99)));
+    nodes.get(2).start();
+
+    for (int i = 0; i < 20 && !simulation.runUntil(this::isWhole, Duration.ofSeconds(30)); i++) {
+      nodes.forEach(node -> node.ring.suspect(dead));
+    }
+
+    assertThat(isWhole()).as(this::state).isTrue();
+    assertThat(nodes.stream().mapToLong(node -> node.replication.stats().sent()).sum())
+        .isEqualTo(records);
   }
 
   /** Its id is a member still, but under another incarnation: first out, then in again. */
