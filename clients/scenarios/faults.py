@@ -181,6 +181,30 @@ def _freeze_worker(t):
         pass
 
 
+def a_frozen_worker_starts_no_work_that_others_have_taken_over(contexts):
+    together(len(contexts), lambda index: _freeze_idle_worker(contexts[index]))
+
+
+def _freeze_idle_worker(t):
+    process, begun, taken = t.other_process(), queue.Queue(), queue.Queue()
+    frozen = t.connect_by_url(process)
+    frozen.queue(t.name).work(lambda task: begun.put(task.value))
+    time.sleep(1)
+
+    process.process.send_signal(signal.SIGSTOP)
+    try:
+        t.ring.queue(t.name).enqueue("stale")
+        time.sleep(1)
+        successor = t.ring.queue(t.name).work(lambda task: taken.put((task.value, task.attempt)))
+        equal(taken.get(timeout=TIMEOUT), ("stale", 2))
+        successor.close()
+    finally:
+        process.process.send_signal(signal.SIGCONT)
+
+    t.ring.queue(t.name).enqueue("later")
+    equal(begun.get(timeout=TIMEOUT), "later")
+
+
 def a_revoked_token_ends_all_work_unless_its_file_has_a_new_one(contexts):
     together(len(contexts), lambda index: _revoke_token(contexts[index]))
 

@@ -8,6 +8,9 @@ import { isPassing, type Transport } from "./transport.js";
 
 /** The node gives the work to others after 6 s without a heartbeat. */
 const MAX_SILENCE = 7000;
+/** The stream is certain to be open for this long after an accepted request was sent. */
+const LEASE = 5000;
+const LEASE_POLL_INTERVAL = 50;
 const LAST_RESULTS_TIMEOUT = 3000;
 const MAX_BATCH_BYTES = 256 << 10;
 const RESULT_OVERHEAD = 128;
@@ -39,6 +42,7 @@ export class Session {
   #singly = 0;
   #sender: Promise<void> | undefined;
   #heardAt = performance.now();
+  #renewedAt = performance.now();
 
   /** `onNewToken` runs each second while the client has another token than the stream, or that is obsolete. */
   constructor(
@@ -62,6 +66,16 @@ export class Session {
     if (!this.stream.isOpen) return;
     this.#unsent.push([id, result]);
     this.#sender ??= this.#sendAll();
+  }
+
+  /** Whether the node may have given this stream's work to others, as after a freeze of this process. */
+  get isInDoubt(): boolean {
+    return performance.now() - this.#renewedAt > LEASE && this.stream.isOpen;
+  }
+
+  /** Waits until the node accepts a heartbeat, or the stream ends. */
+  async resolveDoubt(): Promise<void> {
+    while (this.isInDoubt) await sleep(LEASE_POLL_INTERVAL);
   }
 
   /** Whether the node still lacks a result. */
@@ -88,9 +102,11 @@ export class Session {
   async #send(method: Request["method"], path: string, body: Buffer | undefined, timeout: number): Promise<Response> {
     const { node, token } = this.stream.response;
     const request = { method, path: this.#answers + path, body, headers: {}, timeout, node, token };
+    const sentAt = performance.now();
     try {
       const response = await this.#transport.send({ ...request, isRepeatable: true, isControl: true });
       this.#heardAt = performance.now();
+      this.#renewedAt = Math.max(this.#renewedAt, sentAt);
       return response;
     } catch (error) {
       if (error instanceof KringleError && (error.kind === "unknown-stream" || error.status === 401)) this.#expire();

@@ -204,6 +204,7 @@ export class Worker implements AsyncDisposable {
     const { session, id, job } = running;
     // A group sends messages ahead.
     if (!slots.tryAcquire()) await slots.acquire();
+    if (session.isInDoubt) await session.resolveDoubt();
     if (session.obsolete.signal.aborted) {
       if (!this.#kind.isGroup) session.report(id, { returned: true });
     } else if (session.stream.isOpen && !(this.#closing && this.#kind.isGroup)) {

@@ -18,6 +18,9 @@ from .errors import ClosedError, KringleError, NotFoundError, OutcomeUnknownErro
 
 # The node gives the work to others after 6 s without a heartbeat.
 _MAX_SILENCE = 7.0
+# The stream is certain to be open for this long after an accepted request was sent.
+_LEASE = 5.0
+_LEASE_POLL_INTERVAL = 0.05
 _MAX_BATCH_BYTES = 256 << 10
 _RESULT_OVERHEAD = 128
 
@@ -51,7 +54,7 @@ class Session:
         self._transport = transport
         self._runtime = transport.runtime()
         self._answers = answers
-        self._heard_at = time.monotonic()
+        self._heard_at = self._renewed_at = time.monotonic()
         # Bounded by the node, which sends no more work until it has these results.
         self._unsent: collections.deque[tuple[int, Result]] = collections.deque()
         self._singly = 0
@@ -64,6 +67,15 @@ class Session:
             self._unsent.append((number, result))
             if not self._sender or self._sender.done():
                 self._sender = self._runtime.spawn(self._send_all())
+
+    def is_in_doubt(self) -> bool:
+        """Returns whether the node may have given this stream's work to others, as after a freeze of this process."""
+        return time.monotonic() - self._renewed_at > _LEASE and self.stream.is_open
+
+    async def resolve_doubt(self) -> None:
+        """Waits until the node accepts a heartbeat, or the stream ends."""
+        while self.is_in_doubt():
+            await asyncio.sleep(_LEASE_POLL_INTERVAL)
 
     def has_unsent(self) -> bool:
         """Returns whether the node still lacks a result."""
@@ -90,6 +102,7 @@ class Session:
         opened = self.stream.response
         request = Request(method, self._answers + path, body, is_repeatable=True, is_control=True, timeout=timeout)
         request.node, request.token = opened.node, opened.token
+        sent_at = time.monotonic()
         try:
             response = await self._transport.send(request)
         except KringleError as failure:
@@ -97,6 +110,7 @@ class Session:
                 self._expire()
             raise
         self._heard_at = time.monotonic()
+        self._renewed_at = max(self._renewed_at, sent_at)
         return response
 
     def _expire(self) -> None:

@@ -219,6 +219,7 @@ class Worker:
         IS_IN_HANDLER.set(True)
         # A group sends messages ahead.
         async with slots:
+            await session.resolve_doubt()
             if not session.stream.is_open or (self._rules.is_group and (self._closing or session.obsolete.is_set())):
                 return
             if session.obsolete.is_set():

@@ -42,9 +42,6 @@ public final class CommandWorker {
   private static final Executor AFTER_BACKOFF =
       CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
 
-  private static final Executor AFTER_A_SECOND =
-      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
-
   private final NodeClient client;
   private final Kind kind;
 
@@ -64,6 +61,9 @@ public final class CommandWorker {
 
   /** Is at zero while no stream is open. */
   private volatile CountDownLatch streamEnded = new CountDownLatch(0);
+
+  /** Those of the current stream. Used only by the thread that reads the events. */
+  private Optional<Heartbeats> heartbeats = Optional.empty();
 
   private volatile boolean isStopping;
 
@@ -183,7 +183,7 @@ public final class CommandWorker {
       case "serving" -> {
         resultsPath = event.as(WorkJson.Serving.class).answers();
         streamEnded = new CountDownLatch(1);
-        keepAlive(resultsPath, streamEnded);
+        heartbeats = Optional.of(Heartbeats.start(client, resultsPath, streamEnded));
         String activity = kind == Kind.CALLS ? "serving" : "working on";
         System.err.println("kringle: " + activity + " '" + options.name + "' at " + client.base());
       }
@@ -201,19 +201,12 @@ public final class CommandWorker {
         } else {
           Optional<Runnable> heartbeat =
               input.heartbeats() ? Optional.of(heartbeat(resultPath)) : Optional.empty();
-          executor.execute(() -> handle(resultPath, run, heartbeat));
+          Heartbeats stream = heartbeats.orElseThrow();
+          executor.execute(() -> handleIfAssigned(stream, resultPath, run, heartbeat));
         }
       }
       case "over" -> Optional.ofNullable(active.get(resultPath)).ifPresent(CommandRun::cancel);
       default -> {} // Sent by a newer node.
-    }
-  }
-
-  /** Without these heartbeats, the node gives the work of a frozen process to others. */
-  private void keepAlive(String path, CountDownLatch ended) {
-    if (ended.getCount() > 0) {
-      var _ = client.put(path).exchangeAsync();
-      AFTER_A_SECOND.execute(() -> keepAlive(path, ended));
     }
   }
 
@@ -234,6 +227,19 @@ public final class CommandWorker {
                 .whenComplete((response, failure) -> isInFlight.set(false));
       }
     };
+  }
+
+  private void handleIfAssigned(
+      Heartbeats stream, String resultPath, CommandRun run, Optional<Runnable> heartbeat) {
+    try {
+      if (stream.awaitLease()) {
+        handle(resultPath, run, heartbeat);
+      } else {
+        active.remove(resultPath);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private void handle(String resultPath, CommandRun run, Optional<Runnable> heartbeat) {
