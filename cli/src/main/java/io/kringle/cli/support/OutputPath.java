@@ -1,5 +1,6 @@
 package io.kringle.cli.support;
 
+import io.kringle.common.io.FileFailures;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -15,8 +16,13 @@ public final class OutputPath {
       throw CommandFailure.usage("'" + file + "' is not a regular file; use - for a pipe");
     }
     Path directory = Objects.requireNonNull(target.getParent());
-    if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
-      throw CommandFailure.usage("cannot create a file in '" + directory + "'");
+    if (!Files.isDirectory(directory)) {
+      throw CommandFailure.usage("there is no directory '" + directory + "'; create it first");
+    }
+    if (!Files.isWritable(directory)) {
+      throw CommandFailure.usage(
+          "the directory '%s' is not writable; choose another, or %s"
+              .formatted(directory, FileFailures.accessAdvice()));
     }
     return target;
   }

@@ -43,8 +43,8 @@ public sealed class HealthCheck permits MemberHealth {
   public static Health storageFailed(String error) {
     String problem =
         Finding.STORAGE_FAILED.tag(
-            ("the storage has failed (%s): free space on its disk, or repair the disk; the node"
-                    + " then reopens the storage by itself")
+            ("the storage has failed (%s); if its disk is full or faulty, free space or repair"
+                    + " it, and the node reopens the storage by itself")
                 .formatted(error));
     return notLive(problem);
   }

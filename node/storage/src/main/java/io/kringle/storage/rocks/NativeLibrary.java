@@ -23,17 +23,17 @@ final class NativeLibrary {
       return;
     }
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-    String problem = "is mounted with noexec too";
+    String problem = "is mounted with noexec too: mount one of them with exec";
     try {
       if (tryLoad(Files.createTempDirectory(temporary, "kringle-native-"))) {
         return;
       }
     } catch (IOException unusable) {
-      problem = "cannot be used (" + FileFailures.explain(unusable) + ")";
+      problem = "cannot be used (" + FileFailures.explain(unusable) + "): correct that";
     }
     throw new IOException(
         ("the native library of RocksDB cannot run there, because the file system is mounted with"
-                + " noexec, and the temporary directory %s %s: mount one of them with exec, or name"
+                + " noexec, and the temporary directory %s %s, or name"
                 + " another directory with the JVM option -Djava.io.tmpdir (in KRINGLE_JAVA_OPTS)")
             .formatted(temporary, problem));
   }

@@ -344,7 +344,7 @@ class SimulatedSagasTest {
     ring.crash(1);
     define(2).step("flight", log("again")).compensate(log("cancel")).register();
 
-    assertThat(outcome("ada").failure()).contains("was lost while it ran the task");
+    assertThat(outcome("ada").failure()).contains("was lost while it held the task");
     assertThat(calls).containsExactly("flight", "cancel");
   }
 

@@ -201,7 +201,7 @@ final class TasksTest {
     fixture.cluster.run(QueueFixture.LONG);
     assertThat(fixture.runs).hasSize(2);
     assertThat(fixture.find(task.id()).state()).isEqualTo(TaskState.DEAD);
-    assertThat(fixture.find(task.id()).reason()).contains("was lost while it ran the task");
+    assertThat(fixture.find(task.id()).reason()).contains("was lost while it held the task");
   }
 
   @Test

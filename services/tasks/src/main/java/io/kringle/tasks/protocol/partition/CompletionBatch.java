@@ -109,7 +109,7 @@ final class CompletionBatch {
 
   /** Fails the attempt of a worker whose lease has run out. */
   void lose(Attempt attempt) {
-    lose(attempt, partition.workerNames.of(attempt.claim()) + " was lost while it ran the task");
+    lose(attempt, partition.workerNames.of(attempt.claim()) + " was lost while it held the task");
   }
 
   /** Deducts a lease from the back-off, so a task keeps its position unless it is lost often. */
