@@ -20,7 +20,6 @@ from .errors import ClosedError, KringleError, NotFoundError, OutcomeUnknownErro
 _MAX_SILENCE = 7.0
 # The stream is certain to be open for this long after an accepted request was sent.
 _LEASE = 5.0
-_LEASE_POLL_INTERVAL = 0.05
 _MAX_BATCH_BYTES = 256 << 10
 _RESULT_OVERHEAD = 128
 
@@ -55,6 +54,7 @@ class Session:
         self._runtime = transport.runtime()
         self._answers = answers
         self._heard_at = self._renewed_at = time.monotonic()
+        self._renewed_or_ended = asyncio.Event()
         # Bounded by the node, which sends no more work until it has these results.
         self._unsent: collections.deque[tuple[int, Result]] = collections.deque()
         self._singly = 0
@@ -68,14 +68,11 @@ class Session:
             if not self._sender or self._sender.done():
                 self._sender = self._runtime.spawn(self._send_all())
 
-    def is_in_doubt(self) -> bool:
-        """Returns whether the node may have given this stream's work to others, as after a freeze of this process."""
-        return time.monotonic() - self._renewed_at > _LEASE and self.stream.is_open
-
     async def resolve_doubt(self) -> None:
-        """Waits until the node accepts a heartbeat, or the stream ends."""
-        while self.is_in_doubt():
-            await asyncio.sleep(_LEASE_POLL_INTERVAL)
+        """Waits while the node may have given this open stream's work to others, as after a freeze of this process."""
+        while time.monotonic() - self._renewed_at > _LEASE and self.stream.is_open:
+            self._renewed_or_ended.clear()
+            await self._renewed_or_ended.wait()
 
     def has_unsent(self) -> bool:
         """Returns whether the node still lacks a result."""
@@ -111,6 +108,7 @@ class Session:
             raise
         self._heard_at = time.monotonic()
         self._renewed_at = max(self._renewed_at, sent_at)
+        self._renewed_or_ended.set()
         return response
 
     def _expire(self) -> None:
@@ -121,6 +119,7 @@ class Session:
         while True:
             await asyncio.sleep(1)
             if not self.stream.is_open:
+                self._renewed_or_ended.set()
                 return
             if time.monotonic() - self._heard_at > _MAX_SILENCE:
                 self._expire()
