@@ -60,6 +60,9 @@ public final class ReplicationContext extends RequestContext {
   /** The members that are temporarily absent or about to be, including this node. */
   public final Absences absences = new Absences();
 
+  /** The total size of the stored values that this node's leaders have read to decide writes. */
+  public long valueBytesRead;
+
   /** When each recent leaf departed, whether or not it shared a group with this node. */
   private final Map<Peer, Long> departedAt = new BoundedMap<>(MAX_DEPARTED);
 

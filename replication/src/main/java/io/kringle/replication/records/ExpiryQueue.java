@@ -52,7 +52,8 @@ final class ExpiryQueue {
       return;
     }
     long now = replica.clock.now();
-    for (int left = BATCH_SIZE - loading; left > 0 && due.isDue(now); left--) {
+    ReadBudget budget = new ReadBudget(replica.node);
+    for (int left = BATCH_SIZE - loading; left > 0 && due.isDue(now) && !budget.isSpent(); left--) {
       DueQueue.Due next = due.removeFirst();
       Id id = Id.ofKey(next.key());
       loading++;

@@ -64,6 +64,7 @@ public record ProposedRecord(
       replica.damaged(id);
       return Optional.empty();
     }
+    replica.node.valueBytesRead += state.get().value().orElse(Bytes.EMPTY).size();
     return Optional.of(new ProposedRecord(leader, id, key, row, state.get(), applied.get()));
   }
 

@@ -1,16 +1,12 @@
 package io.kringle.replication.records;
 
-import io.kringle.common.Callbacks;
-import io.kringle.replication.Reads;
 import io.kringle.replication.Records;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.arcs.RaftGroups;
 import io.kringle.replication.context.ReplicationContext;
-import io.kringle.replication.messages.ClientMessage.MutationReply;
 import io.kringle.replication.messages.ClientMessage.NotLeader;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply.ReadReply;
-import io.kringle.replication.messages.DataReply.WriteAllReply;
 import io.kringle.replication.messages.stored.RowChange;
 import io.kringle.replication.records.RecordMessage.ReadAll;
 import io.kringle.replication.records.RecordMessage.ReadStale;
@@ -55,7 +51,9 @@ public final class RecordServer {
     server.on(ReadStale.class, this::readStale);
 
     server.on(WriteRequest.class, this::write);
-    server.on(RecordMessage.WriteAll.class, this::writeAll);
+    server.on(
+        RecordMessage.WriteAll.class,
+        (all, reply) -> WriteBatch.start(node, all, this::write, reply));
   }
 
   /** Adds a listener for the intents that any local replica changes, with the arc's time. */
@@ -97,33 +95,6 @@ public final class RecordServer {
     }
     ReadReplies together = new ReadReplies(here.size(), reply);
     here.forEach((leading, keys) -> leading.readAll(keys, together));
-  }
-
-  /**
-   * Drops leader hints, as the caller must look up several leaders. The reply has no room for the
-   * records that the conflicts of updates bring.
-   */
-  private void writeLoaded(RecordMessage.WriteAll all, Consumer<Reply> reply) {
-    Callbacks.gather(
-        all.writes(),
-        (WriteRequest write, Consumer<Reply> done) -> write(write.withoutUpdate(), done),
-        each ->
-            reply.accept(
-                new WriteAllReply(each.stream().map(RecordServer::withoutHints).toList())));
-  }
-
-  /** Loads all records first, so that the writes of each arc share an entry. */
-  private void writeAll(RecordMessage.WriteAll all, Consumer<Reply> reply) {
-    Reads rows =
-        from -> all.writes().forEach(write -> from.record(Id.ofKey(write.key()), write.key()));
-    int bytes = all.writes().stream().mapToInt(WriteRequest::bytes).sum();
-    if (!node.waiting.inAnyOrder(bytes, rows, () -> writeLoaded(all, reply))) {
-      writeLoaded(all, reply);
-    }
-  }
-
-  private static MutationReply withoutHints(Reply reply) {
-    return reply instanceof NotLeader ? NotLeader.UNKNOWN : (MutationReply) reply;
   }
 
   private void readStale(ReadStale read, Consumer<Reply> reply) {

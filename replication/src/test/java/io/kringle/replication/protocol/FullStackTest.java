@@ -208,7 +208,7 @@ final class FullStackTest {
     assertThat(leading).as("each node leads what it owns").isEqualTo(6);
   }
 
-  /** The ring forgets a dead node after 20 s. Any message to it then finds it dead anew. */
+  /** The ring forgets a dead node after 20 s. Any message to it then finds it dead again. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void findingAReplacedNodeDeadAgainDoesNotRestartTheCopy(boolean reusesAddress) {
