@@ -230,6 +230,23 @@ final class SpaceSharesOfTokensTest {
   }
 
   @Test
+  void findingAboutBlobSpaceEndsWhenTheDiskGrows() {
+    guarded.disk(guarded.member()).capacity(4_050);
+    Kringle greedy = guarded.client(GREEDY);
+    for (int number = 0; number < 15; number++) {
+      assertThat(putBlob(greedy, 200, number)).isEmpty();
+    }
+    assertThat(guarded.get(guarded.member().health()).actions())
+        .anyMatch(text -> text.contains("space for blobs"));
+
+    guarded.disk(guarded.member()).capacity(40_000);
+    guarded.run(Duration.ofSeconds(15));
+
+    assertThat(guarded.get(guarded.member().health()).actions())
+        .noneMatch(text -> text.contains("space for blobs"));
+  }
+
+  @Test
   void concurrentPutsOfBlobsGetNoMoreThanTheShare() {
     guarded.disk(guarded.member()).capacity(4_050);
     Kringle greedy = guarded.client(GREEDY);

@@ -201,6 +201,7 @@ final class CopyReporter {
               && isActive()
               && (!hasReconciled || repairs.isWaiting() || intent != NodePlan.STAY);
       timer = world.after(isUrgent ? SHORT_INTERVAL : BlobsConfig.REPORT_INTERVAL, this::tick);
+      limits.shares().recheckWarning();
       // A heartbeat must not renew the report on a disk that cannot be checked.
       reportChanges(() -> heartbeats.send(dueShards()));
     }

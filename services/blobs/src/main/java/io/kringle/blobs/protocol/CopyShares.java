@@ -27,7 +27,7 @@ final class CopyShares {
 
   private long endedBytes;
 
-  /** The sum of what was held and what was left at the latest put. */
+  /** The sum of what was held and what was left at the latest measurement. */
   private long capacity = Long.MAX_VALUE;
 
   CopyShares(LocalStore store, LongSupplier keptBytes) {
@@ -92,11 +92,10 @@ final class CopyShares {
 
     private Async<Boolean> run(long room, long missing, Async<Boolean> download) {
       count();
-      long all = held.values().stream().mapToLong(Long::longValue).sum();
-      capacity = Math.max(1, all + room - keptBytes.getAsLong());
+      measured(room);
       long own = held.getOrDefault(token, 0L);
       FairShare shares = shareOf(token, own);
-      shares.add(FairShare.ANONYMOUS, 0, all - own);
+      shares.add(FairShare.ANONYMOUS, 0, allHeld() - own);
       if (!shares.admits(token)) {
         uncount();
         String reason = "the token " + token + " has had its share of the disk";
@@ -107,6 +106,28 @@ final class CopyShares {
           download.start(result -> {
             endedBytes += missing;
             done.accept(result);
+          });
+    }
+  }
+
+  private long allHeld() {
+    return held.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  private void measured(long room) {
+    capacity = Math.max(1, allHeld() + room - keptBytes.getAsLong());
+  }
+
+  /** Measures the disk again while there is a warning, so that it ends without a further put. */
+  void recheckWarning() {
+    if (warning().isPresent()) {
+      long endedBefore = endedBytes;
+      store
+          .room()
+          .start(result -> {
+            if (result instanceof Result.Ok<Long> room) {
+              measured(room.value() - (begunBytes - endedBefore));
+            }
           });
     }
   }
@@ -127,6 +148,6 @@ final class CopyShares {
         .map(most ->
             ("the token %s holds the most of this node's space for blobs, %d %%, so its puts"
                     + " are rejected first: delete blobs, or add space")
-                .formatted(most.user(), most.percent()));
+                .formatted(most.user(), Math.min(100, most.percent())));
   }
 }
