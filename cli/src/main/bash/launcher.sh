@@ -125,6 +125,11 @@ launch() {
   # terminal, it means that the terminal is gone, and stops the node.
   if [[ ${1:-} == node && ! -t 0 && ! -t 1 && ! -t 2 ]]; then trap '' HUP; fi
 
+  # Java fails before it can explain these.
+  env pwd -P &>/dev/null || fail 'the working directory was deleted; change to another'
+  max_files=$(ulimit -Hn)
+  [[ $max_files == unlimited ]] || ((max_files >= 256)) || fail "the limit of $max_files open files is too low for Java; raise it to 65536 with ulimit -n"
+
   if [[ -n ${JAVA_HOME:-} ]]; then
     java=$JAVA_HOME/bin/java
     [[ -x $java ]] || fail "JAVA_HOME is $JAVA_HOME, which has no bin/java; correct or unset it"

@@ -113,9 +113,14 @@ final class ArchiveTest {
     }
   }
 
-  /** The names are in the notation of printf, because Java cannot create the second. */
+  /** The names are in the notation of printf, because Java cannot create all of them. */
   @ParameterizedTest
-  @CsvSource({"a:b, has a colon", "caf\\351, is not UTF-8"})
+  @CsvSource({
+    "a:b, has a colon",
+    "caf\\351, is not UTF-8",
+    "a!, a name ends with",
+    "\\360\\237\\216\\204, has an emoji"
+  })
   void explainsAnInstallationPathThatJavaCannotUse(String name, String reason) throws Exception {
     String script =
         """
@@ -125,6 +130,17 @@ final class ArchiveTest {
 
     assertThat(succeed("bash", "-c", script, "bash", name, home.toString()))
         .contains(reason, "move the installation");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "mkdir gone && cd gone && rmdir ../gone, the working directory was deleted",
+    "ulimit -n 32, the limit of 32 open files is too low"
+  })
+  void explainsAnEnvironmentInWhichJavaCannotStart(String setUp, String reason) throws Exception {
+    String script = setUp + " && ! \"$1/bin/kringle\" --version 2>&1";
+
+    assertThat(succeed("bash", "-c", script, "bash", home.toString())).contains(reason);
   }
 
   @Test
