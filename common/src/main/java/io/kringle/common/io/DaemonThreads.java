@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /** Creates threads that do not keep the JVM alive. */
 public final class DaemonThreads {
@@ -22,10 +21,6 @@ public final class DaemonThreads {
   /** Returns a pool of at most this many threads, each of which ends after the idle time. */
   public static ThreadPoolExecutor pool(
       String name, int threads, Duration idle, BlockingQueue<Runnable> queue) {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            threads, threads, idle.toNanos(), TimeUnit.NANOSECONDS, queue, named(name));
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
+    return new GrowingPool(threads, idle, queue, named(name));
   }
 }
