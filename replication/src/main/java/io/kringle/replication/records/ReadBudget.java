@@ -8,7 +8,7 @@ import io.kringle.replication.context.ReplicationContext;
  * megabytes.
  */
 final class ReadBudget {
-  static final int BYTES = 512 * 1024;
+  static final int BYTES = 4 << 20;
 
   private final ReplicationContext node;
   private final long start;

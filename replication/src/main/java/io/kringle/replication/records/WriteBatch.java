@@ -23,6 +23,9 @@ final class WriteBatch {
   /** More than a step takes, because a row is somewhat larger than its value. */
   private static final int MAX_LOADED_BYTES = ReadBudget.BYTES * 5 / 4;
 
+  /** Not zero: the event loop would run all steps before it reads from the network again. */
+  private static final Duration PAUSE = Duration.ofMillis(1);
+
   private final ReplicationContext node;
   private final BiConsumer<WriteRequest, Consumer<Reply>> writer;
   private final Deque<Pending> left = new ArrayDeque<>();
@@ -82,7 +85,7 @@ final class WriteBatch {
       writer.accept(next.write(), next.done());
     }
     if (!left.isEmpty()) {
-      node.world.after(Duration.ZERO, node.callers.bind(this::loadAndWrite));
+      node.world.after(PAUSE, node.callers.bind(this::loadAndWrite));
     }
   }
 }

@@ -21,8 +21,8 @@ final class LargeValuesTest {
   private static final List<String> KEYS = IntStream.range(0, 60).mapToObj(i -> "k" + i).toList();
   private static final Optional<Bytes> VALUE = Optional.of(Bytes.utf8("v".repeat(200_000)));
 
-  /** Three values fill a step, and the leader reads a record several times. */
-  private static final long MAX_READS = 15;
+  /** 21 values fill a step, and the leader reads a record several times. */
+  private static final long MAX_READS = 50;
 
   private final Cluster cluster = new Cluster(1);
   private Cluster.Node node;
