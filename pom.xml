@@ -7,7 +7,7 @@
 
   <groupId>io.kringle</groupId>
   <artifactId>kringle</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
 
   <name>Kringle</name>

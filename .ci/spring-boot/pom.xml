@@ -12,7 +12,7 @@
 
   <groupId>io.kringle.ci</groupId>
   <artifactId>spring-boot-check</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
 
   <modules>

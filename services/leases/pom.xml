@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.kringle</groupId>
     <artifactId>kringle</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

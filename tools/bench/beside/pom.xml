@@ -8,7 +8,7 @@
        other systems' clients. -->
   <groupId>io.kringle</groupId>
   <artifactId>kringle-beside</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
 
   <name>Beside Kringle</name>
   <description>Stores and brokers that Kringle is measured beside. Not shipped.</description>

@@ -4,7 +4,7 @@
 name: kringle
 
 x-container: &container
-  image: kringle:0.6.0
+  image: kringle:0.7.0
   pull_policy: never
   read_only: true
   # Netty loads its native library from /tmp.

@@ -76,7 +76,7 @@ spec:
       initContainers:
         # Only this container mounts the Secret, so a node cannot read the keys of the others.
         - name: credentials
-          image: kringle:0.6.0
+          image: kringle:0.7.0
           command:
             - sh
             - -euc
@@ -97,7 +97,7 @@ spec:
             - {name: nodes, mountPath: /mnt/nodes, readOnly: true}
       containers:
         - name: kringle
-          image: kringle:0.6.0
+          image: kringle:0.7.0
           args:
             - node
             - --name=$(POD)

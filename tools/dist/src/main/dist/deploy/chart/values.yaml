@@ -1,7 +1,7 @@
 # The objects are named after the release. docs/guides/kubernetes.md has the procedures to install, update and scale a ring.
 
 # The image that you have built from the Containerfile.
-image: kringle:0.6.0
+image: kringle:0.7.0
 imagePullSecrets: []
 
 # The number of nodes. Before you raise it, add the new pods to the Secret. Before you lower it, let the last pods leave
