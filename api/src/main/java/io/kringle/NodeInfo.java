@@ -22,6 +22,8 @@ import java.util.OptionalLong;
  *     lists up to 200 task queues of which the node leads a partition
  * @param vitals the health, storage use and certificate expiry of the node
  * @param settings the values of the settings that must be the same on all members, by name
+ * @param format the number of the format in which the node stores data. It differs between members
+ *     only during an upgrade
  */
 public record NodeInfo(
     RingMember member,
@@ -34,7 +36,8 @@ public record NodeInfo(
     List<Replica> arcs,
     Map<String, List<String>> resources,
     Vitals vitals,
-    Map<String, String> settings) {
+    Map<String, String> settings,
+    int format) {
 
   /** Copies the collections. */
   public NodeInfo {

@@ -133,8 +133,14 @@ final class RingDiagnosis {
 
   private List<String> warnings() {
     List<String> warnings = byMessage(Health::warnings);
+    boolean formatsDiffer = ring.reports().stream().map(NodeInfo::format).distinct().count() > 1;
     List<String> versions =
-        ring.reports().stream().map(node -> node.member().version()).distinct().sorted().toList();
+        ring.reports().stream()
+            .map(node ->
+                node.member().version() + (formatsDiffer ? " (format " + node.format() + ")" : ""))
+            .distinct()
+            .sorted()
+            .toList();
     if (versions.size() > 1) {
       warnings.add(
           Finding.MIXED_VERSIONS.tag(

@@ -26,7 +26,8 @@ class ReplicaReportsTest {
             OptionalLong.empty(),
             OptionalLong.empty(),
             Optional.empty()),
-        Map.of());
+        Map.of(),
+        3);
   }
 
   private static NodeInfo.Replica arc(

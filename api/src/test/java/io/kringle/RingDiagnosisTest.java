@@ -53,7 +53,8 @@ class RingDiagnosisTest {
         arcs,
         Map.of(),
         new NodeInfo.Vitals(health, OptionalLong.empty(), OptionalLong.empty(), Optional.empty()),
-        Map.of());
+        Map.of(),
+        3);
   }
 
   private static RingHealth healthWith(NodeInfo third) {

@@ -120,5 +120,10 @@ public interface BackupService {
         Optional<String> next) {
       this(from, to, first, last, missing, content, next, Optional.empty());
     }
+
+    /** Returns this page with other content. */
+    public Page with(byte[] other) {
+      return new Page(from, to, first, last, missing, other, next, cut);
+    }
   }
 }

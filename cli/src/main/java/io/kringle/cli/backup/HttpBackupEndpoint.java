@@ -1,5 +1,6 @@
 package io.kringle.cli.backup;
 
+import io.kringle.NodeInfo;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
@@ -9,12 +10,16 @@ import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.PartialReads;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.BackupJson;
+import io.kringle.http.model.RingJson;
+import io.kringle.node.config.Release;
+import io.kringle.node.formats.PageUpgrade;
 import io.kringle.node.operations.BackupEndpoint;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the backup and restore requests of the CLI over HTTP, and retries while the node or the
@@ -37,6 +42,9 @@ final class HttpBackupEndpoint implements BackupEndpoint {
   /** Until the node has responded once, a wrong address is likelier than a restart. */
   private volatile boolean hasResponded;
 
+  /** Converts the node's pages to the format that the file will state; set by the first read. */
+  private @Nullable UnaryOperator<byte[]> upgrade;
+
   /** Creates an endpoint that reads only what is available, or a replica that was set aside. */
   HttpBackupEndpoint(
       NodeClient node, boolean isPartial, boolean includesCaches, Optional<String> setAside) {
@@ -48,15 +56,48 @@ final class HttpBackupEndpoint implements BackupEndpoint {
 
   @Override
   public BackupService.Page read(Optional<String> cursor) {
+    if (upgrade == null) {
+      upgrade = upgradeFrom(send(node.get(AdminPaths.NODE)).as(NodeInfo.class));
+    }
     NodeRequest request =
         node.post(AdminPaths.BACKUP)
             .flag("partial", isPartial)
             .flag("caches", includesCaches)
             .param("setAside", setAside);
-    return send(
-            request.body(cursor.orElse("")).timeout(PAGE_TIMEOUT),
-            failure -> isPartial ? failure : PartialReads.withHint(failure))
-        .as(BackupService.Page.class);
+    BackupService.Page page =
+        send(
+                request.body(cursor.orElse("")).timeout(PAGE_TIMEOUT),
+                failure -> isPartial ? failure : PartialReads.withHint(failure))
+            .as(BackupService.Page.class);
+    return page.missing() ? page : page.with(upgrade.apply(page.content()));
+  }
+
+  private static UnaryOperator<byte[]> upgradeFrom(NodeInfo source) {
+    if (source.format() > Release.FORMAT) {
+      throw CommandFailure.failed(
+          "node %s has %s"
+              .formatted(source.member().name(), Release.unknownFormat(source.format())));
+    }
+    return PageUpgrade.from(Math.max(PageUpgrade.UNNUMBERED, source.format()));
+  }
+
+  /** Fails unless every node that responds stores the format of the pages that a restore sends. */
+  void requireCurrentFormat() {
+    Optional<String> after = Optional.empty();
+    do {
+      RingJson.Ring page =
+          send(node.get(AdminPaths.NODES).param("after", after).timeout(WALK_TIMEOUT))
+              .as(RingJson.Ring.class);
+      for (NodeInfo each : page.nodes()) {
+        if (each.format() != Release.FORMAT) {
+          throw CommandFailure.failed(
+              ("a restore needs format %d on all nodes, but node %s runs another version: finish"
+                      + " the upgrade, or restore with the command of the ring's version")
+                  .formatted(Release.FORMAT, each.member().name()));
+        }
+      }
+      after = page.next();
+    } while (after.isPresent());
   }
 
   @Override

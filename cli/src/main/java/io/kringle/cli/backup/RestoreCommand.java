@@ -14,7 +14,6 @@ import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.cli.support.Terminal;
 import io.kringle.http.model.BackupJson;
-import io.kringle.node.operations.BackupEndpoint;
 import io.kringle.node.operations.RestoreRun;
 import io.kringle.node.operations.VerifiedBackup;
 import io.kringle.ring.Arc;
@@ -103,10 +102,11 @@ public final class RestoreCommand implements Callable<Integer> {
     Arc ids = range.map(RestoreCommand::parse).orElse(Arc.CIRCLE);
     LongConsumer pacer = rate.pacer();
     NodeClient client = node.client();
-    BackupEndpoint ring = new HttpBackupEndpoint(client, false, false, Optional.empty());
+    HttpBackupEndpoint ring = new HttpBackupEndpoint(client, false, false, Optional.empty());
     BlobBackup blobs = new BlobBackup(client, false);
     VerifiedBackup backup = BackupCommand.verify(file);
     BackupSummary summary = BackupSummary.of(backup.contents());
+    ring.requireCurrentFormat();
     boolean isMerge = prefix.isPresent() || range.isPresent();
     if (isMerge) {
       confirmMerge();

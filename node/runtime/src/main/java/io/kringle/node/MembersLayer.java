@@ -214,7 +214,8 @@ final class MembersLayer implements ClientDirectory, RingListener {
         resources,
         grant.ringDenial(Role.MONITOR).isEmpty() ? vitals : vitals.withoutDetails(),
         ids.reserved(),
-        context.settings().get(SharedSettings.class).changed());
+        context.settings().get(SharedSettings.class).changed(),
+        Release.FORMAT);
   }
 
   private static List<NodeMessage.Resources> resources(

@@ -32,7 +32,8 @@ final class NodeInfos {
         node.resources().stream()
             .collect(toMap(Resources::kind, Resources::names, (first, repeated) -> first)),
         of(node.vitals()),
-        new SharedSettings(node.settings()).values());
+        new SharedSettings(node.settings()).values(),
+        Math.max(2, node.format()));
   }
 
   private static NodeInfo.Vitals of(NodeMessage.NodeVitals vitals) {

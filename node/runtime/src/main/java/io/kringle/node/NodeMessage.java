@@ -119,6 +119,7 @@ sealed interface NodeMessage extends Message {
    * @param resources the names that its features report
    * @param reserved the ids that it has assigned to nodes that are about to join
    * @param settings its {@link SharedSettings#changed}
+   * @param format that of its data; 0 from a node of format 2, which does not report it
    */
   record NodeDescription(
       Peer self,
@@ -135,7 +136,8 @@ sealed interface NodeMessage extends Message {
       List<Resources> resources,
       NodeVitals vitals,
       ReservedIds reserved,
-      @Added List<String> settings)
+      @Added List<String> settings,
+      @Added int format)
       implements NodeMessage {
 
     private static final int MAX_SETTINGS = 64;

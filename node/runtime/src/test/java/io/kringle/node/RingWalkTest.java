@@ -85,7 +85,8 @@ final class RingWalkTest {
             node.resources(),
             node.vitals(),
             node.reserved(),
-            node.settings());
+            node.settings(),
+            node.format());
     CompletableFuture<MemberList> list = new CompletableFuture<>();
     NodeStack stack = ring.stack(0);
     new RingWalk(

@@ -97,7 +97,7 @@ final class ConsumerLeader implements ServiceState {
             context -> new ConsumerLeader(topics, context, groups, durables, validator))
         .async(MemberReport.class, ConsumerLeader::report)
         .async(Commit.class, ConsumerLeader::commit)
-        .query(ReadConsumer.class, (leader, read) -> Result.ok(leader.state()))
+        .query(ReadConsumer.class, ConsumerLeader::read)
         .command(DeleteConsumer.class, ConsumerLeader::delete)
         .describedAs(items -> "the offset of a consumer group or durable subscription")
         // The holder and the tombstone belong to the original ring.
@@ -115,6 +115,14 @@ final class ConsumerLeader implements ServiceState {
       items.item(Holder.KEY);
       items.item(SubscriptionTombstone.KEY);
     }
+  }
+
+  private Result<ConsumerState> read(ReadConsumer read) {
+    // The request may name another consumer than the one to whose leader it was sent.
+    if (ConsumerMessage.collection(read.consumer()).equals(context.id())) {
+      hold.placeIfMissing(read.consumer());
+    }
+    return Result.ok(state());
   }
 
   private void report(MemberReport report, OpenRequest<ReportAck> open) {

@@ -19,6 +19,7 @@ import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.protocol.admin.TopicIndex;
+import io.kringle.pubsub.protocol.support.ChunkLedger;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.ring.Peer;
@@ -70,10 +71,12 @@ public final class TopicPermissions {
             all -> Requirement.each(all.adds(), TopicPermissions::publish))
         .allowFromClients(LedgerMessage.AddChunk.class, add -> ledger(add.name(), PUBLISH))
         .allowFromClients(LedgerMessage.ReadChunk.class, read -> ledger(read.name(), READ, WORK))
-        .allowFromClients(LedgerMessage.Retain.class, retain -> ledger(retain.name(), ADMIN))
-        .allowFromClients(LedgerMessage.ReadLedger.class, read -> ledger(read.name(), READ, WORK))
+        .allowFromClients(LedgerMessage.Retain.class, retain -> eitherLedger(retain.name(), ADMIN))
         .allowFromClients(
-            LedgerMessage.DescribeLedger.class, describe -> ledger(describe.name(), READ, MONITOR));
+            LedgerMessage.ReadLedger.class, read -> eitherLedger(read.name(), READ, WORK))
+        .allowFromClients(
+            LedgerMessage.DescribeLedger.class,
+            describe -> eitherLedger(describe.name(), READ, MONITOR));
   }
 
   /** A forged position would make the topic drop the messages of an entity. */
@@ -86,6 +89,11 @@ public final class TopicPermissions {
     String topic = name.parts().get(name.parts().size() - 1);
     boolean isOfTopic = name.parts().size() == 1;
     return topic(topic, roles).and(rule("for the ledger of a topic", sender -> isOfTopic));
+  }
+
+  private static Requirement eitherLedger(LedgerName name, Role... roles) {
+    String topic = name.parts().getLast();
+    return ledger(name.equals(ChunkLedger.name(topic)) ? LedgerName.of(topic) : name, roles);
   }
 
   /** The leader sends deliveries and notices to the node that a request names. */

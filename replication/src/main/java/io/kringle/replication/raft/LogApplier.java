@@ -215,7 +215,7 @@ public final class LogApplier {
             ? ArcMeta.keepingRecords(
                 other, split.term(), index, replica.marks(), replica.clock.now())
             : ArcMeta.startingAt(other, split.term(), index, replica.marks(), replica.clock.now());
-    PastSplit past = new PastSplit(index, split.term(), half.configuration());
+    PastSplit past = new PastSplit(index, split.term(), half.configuration(), split.number());
     long number = past.numberOfHalf(replica.arc);
     replica.splits.add(past);
     ArcStorage.Batch batch = node.storage.batch();

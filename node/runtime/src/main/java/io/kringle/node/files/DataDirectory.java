@@ -25,6 +25,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -45,7 +46,7 @@ import org.slf4j.Logger;
  *   <li>{@code left.txt}: see {@link LeftMarker}
  *   <li>{@code peers.json}: see {@link PeersFile}
  *   <li>{@code endpoint.txt}: the address of the node when it was last in its ring
- *   <li>{@code records/}: the files of the storage engine
+ *   <li>{@code records/}: the files of the storage engine, and a {@link RecordsLabel}
  *   <li>{@code records.aside-N/}: see {@link RecordBackups}
  *   <li>{@code blobs/}: the files of blobs
  *   <li>{@code scratch/}: the records of a node that keeps none when it stops; removed when the
@@ -87,6 +88,11 @@ public final class DataDirectory implements AutoCloseable {
   public static DataDirectory open(Path path, Optional<Id> wanted, RandomGenerator random) {
     requireNameable(path.toString(), System.getProperty("sun.jnu.encoding", ""));
     ForeignDirectories.refuse(path);
+    IdentityFile file = new IdentityFile(path);
+    if (file.isReadable()) {
+      // An unknown format is refused before even the lock is created.
+      var _ = file.marker();
+    }
     FileChannel lock = lock(path);
     try {
       delete(path.resolve(SCRATCH));
@@ -94,7 +100,6 @@ public final class DataDirectory implements AutoCloseable {
       requireAccess(path, Files::isReadable, Files::isWritable);
       closeToOthers(path);
       syncCopiedFiles(path);
-      IdentityFile file = new IdentityFile(path);
       Identity identity;
       if (file.exists()) {
         identity = file.read();
@@ -315,6 +320,32 @@ public final class DataDirectory implements AutoCloseable {
 
   public Identity identity() {
     return identity;
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  /** Returns the format that the directory states. */
+  public FormatMarker marker() {
+    return new IdentityFile(path).marker();
+  }
+
+  /** Changes the format that the directory states. */
+  public void mark(FormatMarker marker) {
+    if (!marker.equals(marker())) {
+      new IdentityFile(path).write(identity, marker, false);
+    }
+  }
+
+  /** Returns the format that the records themselves state; empty if they state none. */
+  public OptionalInt formatOfRecords() {
+    return new RecordsLabel(records()).read();
+  }
+
+  /** Lets the records state that they have the current format. */
+  public void labelRecords() {
+    new RecordsLabel(records()).ensure();
   }
 
   /** Returns whether the node has been in a ring, and so cannot change its id. */

@@ -5,27 +5,28 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.KringleException;
+import io.kringle.node.config.Release;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Reads and writes {@code identity.json} in a data directory. Every error is a {@link
  * KringleException} of kind {@code CANNOT_START} that names the file.
  */
 final class IdentityFile {
-  /** The format that this version reads and writes. */
-  static final int FORMAT = 1;
-
   /** The records are useless without the incarnation that has made their promises. */
   static final String REMEDY =
       "restore identity.json from a copy of this directory. If the other nodes are intact, you can"
           + " instead move both it and 'records' away, and the node rejoins as a new member";
 
   private static final String ASIDE = "recordsGoAside";
+  private static final String UPGRADED_FROM = "upgradedFrom";
+  private static final String UPGRADING = "upgrading";
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Path file;
@@ -36,6 +37,10 @@ final class IdentityFile {
 
   boolean exists() {
     return Files.exists(file);
+  }
+
+  boolean isReadable() {
+    return Files.isRegularFile(file) && Files.isReadable(file);
   }
 
   private JsonNode json() throws IOException {
@@ -51,17 +56,32 @@ final class IdentityFile {
     }
   }
 
+  /** Reads the format, and refuses one that this version does not know. */
+  FormatMarker marker() {
+    try {
+      JsonNode json = json();
+      if (!json.path("format").isInt()) {
+        throw ApiFailures.cannotStart(file + " is corrupt: " + REMEDY);
+      }
+      int format = json.path("format").intValue();
+      if (format < 1 || format > Release.FORMAT) {
+        throw ApiFailures.cannotStart(file + " has " + Release.unknownFormat(format));
+      }
+      JsonNode from = json.path(UPGRADED_FROM);
+      return new FormatMarker(
+          format,
+          from.isInt() ? OptionalInt.of(from.intValue()) : OptionalInt.empty(),
+          from.isInt() && json.path(UPGRADING).asBoolean());
+    } catch (JsonProcessingException corrupt) {
+      throw ApiFailures.cannotStart(file + " is corrupt: " + REMEDY, corrupt);
+    } catch (IOException unreadable) {
+      throw NodeFiles.failure("cannot read " + file, unreadable);
+    }
+  }
+
   Identity read() {
     try {
       JsonNode json = json();
-      if (!json.has("format")) {
-        throw ApiFailures.cannotStart(file + " is corrupt: " + REMEDY);
-      }
-      int format = json.path("format").asInt();
-      if (format != FORMAT) {
-        throw ApiFailures.cannotStart(
-            file + " has format " + format + "; this version reads format " + FORMAT);
-      }
       JsonNode incarnation = json.path("incarnation");
       if (!incarnation.isIntegralNumber()) {
         throw ApiFailures.cannotStart(
@@ -78,17 +98,25 @@ final class IdentityFile {
   }
 
   /**
-   * Writes the identity.
+   * Writes the identity, and keeps the marker.
    *
    * @param recordsGoAside whether the records belong to an earlier incarnation and have to be moved
    *     aside
    */
   void write(Identity identity, boolean recordsGoAside) {
+    write(identity, exists() ? marker() : FormatMarker.NEW, recordsGoAside);
+  }
+
+  void write(Identity identity, FormatMarker marker, boolean recordsGoAside) {
     ObjectNode json = JSON.createObjectNode();
-    json.put("format", FORMAT)
+    json.put("format", marker.format())
         .put("id", identity.id().toString())
         .put("incarnation", identity.incarnation());
     identity.ringId().ifPresent(ring -> json.put("ringId", ring.toString()));
+    marker.upgradedFrom().ifPresent(format -> json.put(UPGRADED_FROM, format));
+    if (marker.isUpgrading()) {
+      json.put(UPGRADING, true);
+    }
     if (recordsGoAside) {
       json.put(ASIDE, true);
     }

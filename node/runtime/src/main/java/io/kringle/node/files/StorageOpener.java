@@ -52,19 +52,33 @@ public record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers 
       data.filter(DataDirectory::holdsRecords).ifPresent(StorageOpener::refuseReplicas);
       return new NoStorage();
     }
-    NodeConfig.Storage settings = config.storage();
-    StorageOptions options =
-        new StorageOptions(
-            config.durability(),
-            settings.reserveBytes(),
-            (long) (HeapShares.maxHeapBytes() * settings.memoryShare()),
-            settings.engineSettings(),
-            steps);
     try {
-      return open(data, options);
+      ArcStorage storage = open(data, options(config, steps));
+      label(data, storage);
+      return storage;
     } catch (IOException unreadable) {
       String reason = FileFailures.explain(unreadable);
       throw ApiFailures.cannotStart(reason, new StorageFailedException(reason, unreadable));
+    }
+  }
+
+  static StorageOptions options(NodeConfig config, Executor steps) {
+    NodeConfig.Storage settings = config.storage();
+    return new StorageOptions(
+        config.durability(),
+        settings.reserveBytes(),
+        (long) (HeapShares.maxHeapBytes() * settings.memoryShare()),
+        settings.engineSettings(),
+        steps);
+  }
+
+  private void label(Optional<DataDirectory> data, ArcStorage storage) {
+    try {
+      data.filter(it -> config.persistsRecords() && it.holdsRecords())
+          .ifPresent(DataDirectory::labelRecords);
+    } catch (KringleException unwritable) {
+      storage.close();
+      throw unwritable;
     }
   }
 

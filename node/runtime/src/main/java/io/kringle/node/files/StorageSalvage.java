@@ -1,24 +1,15 @@
 package io.kringle.node.files;
 
-import io.kringle.Durability;
-import io.kringle.common.Result;
 import io.kringle.common.io.Logs;
-import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Integrity;
 import io.kringle.replication.protocol.Salvage;
 import io.kringle.ring.Codec;
 import io.kringle.storage.StorageOptions;
 import io.kringle.storage.StorageProvider;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /** Replaces a node's corrupt storage with a copy of its readable part, before the node starts. */
@@ -27,19 +18,12 @@ final class StorageSalvage {
 
   private final StorageProvider engine;
   private final Codec codec;
-  private final BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
   private final StorageOptions options;
 
   StorageSalvage(StorageProvider engine, StorageOptions ofNode, Codec codec) {
     this.engine = engine;
     this.codec = codec;
-    this.options =
-        new StorageOptions(
-            Durability.FSYNC,
-            ofNode.reserveBytes(),
-            ofNode.memoryLimitBytes(),
-            ofNode.engineSettings(),
-            steps::add);
+    this.options = BlockingStorage.synced(ofNode, _ -> {});
   }
 
   /**
@@ -62,38 +46,18 @@ final class StorageSalvage {
 
   private void copy(StorageProvider.Remains remains, Path place, Integrity verdict)
       throws IOException {
-    ArcStorage target = engine.open(Optional.of(place), options);
     boolean hasAllLogs;
-    try {
+    try (BlockingStorage target = new BlockingStorage(engine, options, place)) {
       hasAllLogs =
-          new Salvage(remains, codec, changes -> commit(target, changes))
-              .copy(remains.metas(), () -> remains.sequence() - target.sequence());
+          new Salvage(remains, codec, target::commit)
+              .copy(remains.metas(), () -> remains.sequence() - target.storage().sequence());
     } catch (UncheckedIOException unwritable) {
       throw unwritable.getCause();
-    } finally {
-      target.close();
     }
+    new RecordsLabel(place).ensure();
     Integrity integrity = hasAllLogs ? remains.integrity() : verdict;
     if (integrity != Integrity.INTACT) {
       engine.openBeforeDamage(place, options, integrity).close();
-    }
-  }
-
-  private void commit(ArcStorage target, Consumer<ArcStorage.Batch> changes) {
-    ArcStorage.Batch batch = target.batch();
-    changes.accept(batch);
-    List<Result<Void>> outcome = new ArrayList<>();
-    target.commit(batch, outcome::add);
-    try {
-      while (outcome.isEmpty()) {
-        steps.take().run();
-      }
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new UncheckedIOException(new InterruptedIOException("the copy was interrupted"));
-    }
-    if (outcome.get(0) instanceof Result.Failed<Void> failed) {
-      throw new UncheckedIOException(new IOException(failed.failure().message()));
     }
   }
 }

@@ -1,6 +1,8 @@
 package io.kringle.node.operations;
 
 import io.kringle.common.Sha256;
+import io.kringle.node.config.Release;
+import io.kringle.node.formats.PageUpgrade;
 import io.kringle.spi.BackupService;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -11,6 +13,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
@@ -50,7 +55,9 @@ public final class BackupFormat {
 
   public static final byte END = 'E';
 
-  private static final byte[] HEADER = "kringle backup 1\n".getBytes(StandardCharsets.US_ASCII);
+  private static final String TITLE = "kringle backup ";
+  private static final Pattern HEADER = Pattern.compile(TITLE + "([0-9]{1,9})\n");
+  private static final int MAX_HEADER_BYTES = 32;
   private static final int HEAD_BYTES = 1 + Integer.BYTES;
 
   private BackupFormat() {}
@@ -79,7 +86,7 @@ public final class BackupFormat {
 
     public void write(byte type, byte[] payload) throws IOException {
       if (size == 0) {
-        append(HEADER);
+        append((TITLE + Release.FORMAT + "\n").getBytes(StandardCharsets.US_ASCII));
       }
       append(encode(type, payload));
     }
@@ -101,11 +108,12 @@ public final class BackupFormat {
     }
   }
 
-  /** Reads frames from a stream. */
+  /** Reads frames from a stream, and converts their pages to the current format. */
   public static final class FrameReader {
     private final DataInputStream in;
     private final MessageDigest digest = Sha256.newDigest();
     private long size;
+    private UnaryOperator<byte[]> upgrade = UnaryOperator.identity();
 
     public FrameReader(InputStream in) {
       this.in = new DataInputStream(in);
@@ -114,22 +122,34 @@ public final class BackupFormat {
     /**
      * Returns the next frame. An {@link #END} frame proves that the whole file is intact.
      *
-     * @throws IllegalArgumentException if the file is truncated or altered
+     * @throws IllegalArgumentException if the file is truncated or altered, or has an unknown
+     *     format
      */
     public Frame next() throws IOException {
       if (size == 0) {
-        if (!Arrays.equals(in.readNBytes(HEADER.length), HEADER)) {
-          throw new IllegalArgumentException(
-              "its header is not that of a backup in a supported format");
-        }
-        digest.update(HEADER);
-        size = HEADER.length;
+        readHeader();
       }
       try {
         return frame();
       } catch (EOFException e) {
         throw new IllegalArgumentException("it is truncated", e);
       }
+    }
+
+    private void readHeader() throws IOException {
+      StringBuilder line = new StringBuilder();
+      int next = 0;
+      while (next != '\n' && line.length() < MAX_HEADER_BYTES && (next = in.read()) >= 0) {
+        line.append((char) next);
+      }
+      Matcher header = HEADER.matcher(line);
+      if (!header.matches()) {
+        throw new IllegalArgumentException(
+            next < 0 && header.hitEnd() ? "it is truncated" : "its header is not that of a backup");
+      }
+      upgrade = PageUpgrade.from(Integer.parseInt(header.group(1)));
+      digest.update(line.toString().getBytes(StandardCharsets.US_ASCII));
+      size = line.length();
     }
 
     private Frame frame() throws IOException {
@@ -143,7 +163,7 @@ public final class BackupFormat {
       require(type != END || (Arrays.equals(payload, digest.digest()) && in.read() < 0));
       digest.update(frame);
       size += frame.length;
-      return new Frame(type, payload);
+      return new Frame(type, type == PAGE ? upgrade.apply(payload) : payload);
     }
 
     private void require(boolean isIntact) {

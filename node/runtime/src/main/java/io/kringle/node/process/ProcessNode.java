@@ -17,6 +17,7 @@ import io.kringle.node.files.Identity;
 import io.kringle.node.files.NodeSecurity;
 import io.kringle.node.files.PeersFile;
 import io.kringle.node.files.StorageOpener;
+import io.kringle.node.formats.DirectoryUpgrade;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -152,7 +153,11 @@ final class ProcessNode implements NodeInstance {
         bind(
             listen,
             new TcpIdentity(
-                identity.id(), identity.incarnation(), advertised, security.identification()));
+                identity.id(),
+                identity.incarnation(),
+                advertised,
+                security.identification(),
+                DirectoryUpgrade.minProtocolVersion(data)));
     periodicTasks =
         List.of(
             every(PEERS_SAVED_INTERVAL_MILLIS, () -> inStep(this::savePeers)),

@@ -11,6 +11,7 @@ import io.kringle.node.files.LeftMarker;
 import io.kringle.node.files.NodeSecurity;
 import io.kringle.node.files.PeersFile;
 import io.kringle.node.files.RecordsLostException;
+import io.kringle.node.formats.DirectoryUpgrade;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.ring.Endpoint;
@@ -223,6 +224,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     DataDirectory present = directory;
     if (present == null) {
       present = DataDirectory.open(config.data().orElseThrow(), config.id(), random);
+      upgrade(present);
       directory = present;
       security().settleId(present);
       memory = new RingMemory(present.identity().ringId(), new PeersFile(present.peers()).load());
@@ -230,6 +232,16 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
       reachability.opened(present);
     }
     return present;
+  }
+
+  /** Releases the directory after a failure, so that another attempt begins with the upgrade. */
+  private void upgrade(DataDirectory opened) {
+    try {
+      DirectoryUpgrade.run(config, opened);
+    } catch (KringleException failed) {
+      opened.close();
+      throw failed;
+    }
   }
 
   /** Closes the data directory, after the last instance. */

@@ -124,6 +124,7 @@ public final class TcpTransport {
                 config,
                 self,
                 identity.authenticator(),
+                identity.minVersion(),
                 new SecureRandom().nextLong(),
                 ring,
                 codec,

@@ -19,6 +19,7 @@ import java.util.Optional;
 /**
  * The state that all parts of one node's TCP transport share.
  *
+ * @param minVersion see {@link TcpIdentity#minVersion}
  * @param session random, chosen when the transport is created
  * @param warnings throttles all warnings that remote programs can cause
  */
@@ -27,6 +28,7 @@ record TransportContext(
     TcpConfig config,
     Peer self,
     PeerAuthenticator authenticator,
+    int minVersion,
     long session,
     RingIdSource ring,
     KryoCodec codec,
@@ -64,7 +66,7 @@ record TransportContext(
   private Hello greeting(boolean answer, int dial, Optional<Id> wanted, long features) {
     return new Hello(
         answer,
-        Handshake.VERSION,
+        minVersion,
         Handshake.VERSION,
         features | Handshake.KEEPS_ALIVE,
         self.id(),
@@ -100,6 +102,12 @@ record TransportContext(
     }
     if (hello.wanted().isPresent() && !hello.wanted().get().equals(self.id())) {
       throw new HandshakeException(NOT_MEANT + self.id() + ", not " + hello.wanted().get());
+    }
+    if (hello.maxVersion() < minVersion) {
+      throw new HandshakeException(
+          ("protocol version mismatch: %s runs a version of Kringle that cannot work with the"
+                  + " upgraded data of %s; upgrade all nodes and Java clients")
+              .formatted(hello.advertised(), self.endpoint()));
     }
     Optional<String> unreachable = hello.advertised().unreachableReason();
     if (unreachable.isPresent()) {

@@ -40,6 +40,7 @@ public final class GroupMonitor {
   private final TopicsContext context;
   private final TopicIndex index;
   private final TopicInspector inspector;
+  private final HoldRepair holds;
   private List<Measured> latest = List.of();
   private boolean isMeasuring;
 
@@ -52,14 +53,16 @@ public final class GroupMonitor {
     this.context = context;
     this.index = index;
     this.inspector = inspector;
+    this.holds = new HoldRepair(context, index, inspector);
   }
 
-  /** Starts to check periodically whether a measurement is due. */
+  /** Starts to check periodically whether a measurement or a {@link HoldRepair} is due. */
   void start() {
     Duration interval = INTERVAL.plus(INTERVAL_PER_GROUP.multipliedBy(latest.size()));
     context.after(
         interval,
         () -> {
+          holds.poll();
           if (isDue()) {
             poll();
           }

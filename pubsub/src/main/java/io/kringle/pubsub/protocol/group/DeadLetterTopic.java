@@ -29,8 +29,6 @@ import java.util.function.Consumer;
  */
 record DeadLetterTopic(
     TopicsContext context, TopicOperations topics, GroupName name, Consumer<GroupName> onAdded) {
-  private static final Ledgers.Hold KEEP_ALL =
-      new Ledgers.Hold(HoldNames.DEAD_LETTERS, 1, Optional.of(0L), 0);
 
   private static final Async<PublishResult> NOT_KEPT =
       done ->
@@ -68,7 +66,11 @@ record DeadLetterTopic(
         done ->
             context
                 .ledgers()
-                .hold(LedgerName.of(name.deadLetters()), KEEP_ALL, context.ledgerTimeout(), done);
+                .hold(
+                    LedgerName.of(name.deadLetters()),
+                    HoldNames.ALL_DEAD_LETTERS,
+                    context.ledgerTimeout(),
+                    done);
     return keep.then(hold -> hold.outcome() == Ledgers.HoldResult.Outcome.FULL ? NOT_KEPT : publish)
         .map(published -> {
           context.counters().deadLetters++;

@@ -72,6 +72,14 @@ public final class BacklogHold {
     send();
   }
 
+  /** Places the hold of a consumer that has an offset but never had one. Both items are loaded. */
+  public void placeIfMissing(IndexEntry of) {
+    if (offset().isPresent() && state().isEmpty()) {
+      consumer = Optional.of(of);
+      sendWithin(Duration.ZERO);
+    }
+  }
+
   /** Lets the hold follow the offset soon. */
   public void advance() {
     sendWithin(interval);

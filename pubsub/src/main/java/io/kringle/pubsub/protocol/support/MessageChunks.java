@@ -41,7 +41,7 @@ public final class MessageChunks {
   private final RandomGenerator random;
   private int publishing;
 
-  private record ReadKey(LedgerName ledger, ChunkManifest manifest) {}
+  private record ReadKey(String topic, ChunkManifest manifest) {}
 
   public MessageChunks(Ledgers ledgers, RandomGenerator random, Duration timeout) {
     this.ledgers = ledgers;
@@ -114,7 +114,7 @@ public final class MessageChunks {
    */
   public Async<Optional<Bytes>> read(String topic, Bytes item) {
     return ChunkManifest.isManifest(item)
-        ? done -> read(new ReadKey(LedgerName.of(topic), ChunkManifest.decode(item)), done)
+        ? done -> read(new ReadKey(topic, ChunkManifest.decode(item)), done)
         : Async.of(Optional.of(item));
   }
 
@@ -140,7 +140,11 @@ public final class MessageChunks {
       return Async.of(isSame ? Optional.of(whole) : Optional.empty());
     }
     Async<Optional<Bytes>> read =
-        done -> ledgers.readChunk(key.ledger(), manifest.upload(), number, timeout, done);
+        manifest.items().isEmpty()
+            ? done ->
+                ledgers.readChunk(
+                    LedgerName.of(key.topic()), manifest.upload(), number, timeout, done)
+            : chunkLedger(key.topic()).read(manifest.items().get(number));
     return read.then(chunk -> {
       if (chunk.isEmpty() || chunk.get().size() != manifest.chunkBytes(number)) {
         return Async.of(Optional.empty());
@@ -149,6 +153,10 @@ public final class MessageChunks {
       System.arraycopy(bytes, 0, message, number * ChunkManifest.CHUNK_BYTES, bytes.length);
       return readChunks(key, message, number + 1);
     });
+  }
+
+  public ChunkLedger chunkLedger(String topic) {
+    return new ChunkLedger(ledgers, topic, timeout);
   }
 
   public void checkInvariants() {

@@ -2,6 +2,7 @@ package io.kringle.replication.messages.stored;
 
 import io.kringle.Names;
 import io.kringle.replication.ItemCollections;
+import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -123,8 +124,16 @@ public sealed interface Entry extends Message {
     }
   }
 
-  /** The ids from {@code at} on become an arc of their own, with the same members. */
-  record Split(long term, Id at) implements Entry {}
+  /**
+   * The ids from {@code at} on become an arc of their own, with the same members.
+   *
+   * @param number of the new arc, or {@link PastSplit#DERIVED}
+   */
+  record Split(long term, Id at, @Added(omitZero = true) long number) implements Entry {
+    public Split(long term, Id at) {
+      this(term, at, PastSplit.DERIVED);
+    }
+  }
 
   /**
    * Freezes the records until the arc is merged into the previous one, or a {@link RollbackMerge}.
@@ -145,8 +154,20 @@ public sealed interface Entry extends Message {
    *     preparedTerm}
    * @param to the first id after both arcs
    * @param generation of the merged arc, higher than those of both
+   * @param number of the merged arc, or {@link PastSplit#DERIVED}
    */
   record CommitMerge(
-      long term, long right, long prepared, long preparedTerm, Id to, long generation)
-      implements Entry {}
+      long term,
+      long right,
+      long prepared,
+      long preparedTerm,
+      Id to,
+      long generation,
+      @Added(omitZero = true) long number)
+      implements Entry {
+    public CommitMerge(
+        long term, long right, long prepared, long preparedTerm, Id to, long generation) {
+      this(term, right, prepared, preparedTerm, to, generation, PastSplit.DERIVED);
+    }
+  }
 }

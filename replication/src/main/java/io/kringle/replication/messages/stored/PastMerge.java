@@ -29,7 +29,9 @@ public record PastMerge(
         entry.right(),
         index,
         entry.term(),
-        PastSplit.deriveNumber(left, index, entry.right()),
+        entry.number() == PastSplit.DERIVED
+            ? PastSplit.deriveNumber(left, index, entry.right())
+            : entry.number(),
         before.mergedBy(entry));
   }
 

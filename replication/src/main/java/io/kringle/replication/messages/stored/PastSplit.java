@@ -1,6 +1,7 @@
 package io.kringle.replication.messages.stored;
 
 import io.kringle.common.Ranges;
+import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 
 /**
@@ -8,16 +9,29 @@ import io.kringle.ring.Message;
  *
  * @param index of its log entry, whose term is {@code term}
  * @param half the first configuration of the new arc
+ * @param number of the new arc, or {@link #DERIVED}
  */
-public record PastSplit(long index, long term, Configuration half) implements Message {
+public record PastSplit(
+    long index, long term, Configuration half, @Added(omitZero = true) long number)
+    implements Message {
+  /**
+   * Says that the number of a new arc follows from the entry that creates it. A leader always
+   * writes this; a migration states the numbers that some replicas may already use.
+   */
+  public static final long DERIVED = 0;
+
   public PastSplit {
     Ranges.notNegative("an index", index);
     FieldRanges.sameLineage(half.generation(), term);
   }
 
+  public PastSplit(long index, long term, Configuration half) {
+    this(index, term, half, DERIVED);
+  }
+
   /** Returns the number of the arc that this split has taken from another. */
   public long numberOfHalf(long arc) {
-    return deriveNumber(arc, index, half.from().high());
+    return number == DERIVED ? deriveNumber(arc, index, half.from().high()) : number;
   }
 
   /**

@@ -13,8 +13,8 @@ public sealed interface Greeting {
    * The sender's identity: the first greeting of the dialling node, and the accepting node's
    * answer.
    *
-   * @param minVersion the lowest supported protocol version; in an answer, the chosen one
-   * @param maxVersion the highest supported version; in an answer, the chosen one
+   * @param minVersion the lowest supported protocol version
+   * @param maxVersion the highest supported version
    * @param features optional capabilities, one bit each
    * @param session random for each start of a transport; distinguishes a restart from a second
    *     connection

@@ -31,8 +31,11 @@ public final class Handshake {
   /** The maximum size of a greeting, including the header. */
   public static final int MAX_BYTES = 1024;
 
-  /** The protocol version; the only one so far. */
-  public static final int VERSION = 1;
+  /** The protocol version. Version 2 differs from 1 only in that its nodes number their formats. */
+  public static final int VERSION = 2;
+
+  /** The oldest version that a peer may speak. */
+  public static final int MIN_VERSION = 1;
 
   /** A feature bit: the dialling node is joining, and requests a dial-back. */
   public static final long WANTS_DIAL_BACK = 4;
@@ -166,9 +169,11 @@ public final class Handshake {
   private static Hello readHello(boolean answer, ByteBuf in) throws HandshakeException {
     int min = in.readUnsignedByte();
     int max = in.readUnsignedByte();
-    if (VERSION < min || VERSION > max) {
+    if (VERSION < min || MIN_VERSION > max) {
       throw new HandshakeException(
-          "protocol version mismatch: one node speaks version "
+          "protocol version mismatch: one node speaks versions "
+              + MIN_VERSION
+              + " to "
               + VERSION
               + ", but the other supports only versions "
               + min

@@ -1,0 +1,81 @@
+package io.kringle.pubsub.protocol.admin;
+
+import io.kringle.common.Async;
+import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
+import io.kringle.pubsub.messages.HoldNames;
+import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
+import io.kringle.pubsub.messages.IndexMessage.Kind;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.LedgerName;
+import io.kringle.replication.Ledgers;
+import java.util.Optional;
+
+/**
+ * Makes topics keep the messages of consumers that have an offset but no hold, as after a
+ * migration. Only the index has the names that a hold needs, so its leader visits all consumers
+ * once in each term. A visit is enough: the leader of an offset places a missing hold when it is
+ * read.
+ */
+final class HoldRepair {
+  private final TopicsContext context;
+  private final TopicIndex index;
+  private final TopicInspector inspector;
+
+  /** The term in which the latest walk began; empty if that has failed. */
+  private Optional<LeaderTerm> walked = Optional.empty();
+
+  private boolean isWalking;
+
+  HoldRepair(TopicsContext context, TopicIndex index, TopicInspector inspector) {
+    this.context = context;
+    this.index = index;
+    this.inspector = inspector;
+  }
+
+  /** Begins a walk if this node has become the leader of the index. */
+  void poll() {
+    if (isWalking || !index.isRevisionLoaded()) {
+      return;
+    }
+    Optional<LeaderTerm> term = index.revision().map(TopicIndex.Revision::term);
+    if (term.isPresent() && !term.equals(walked)) {
+      isWalking = true;
+      visitAll("")
+          .start(result -> {
+            isWalking = false;
+            walked = term.filter(_ -> result.isOk());
+          });
+    }
+  }
+
+  private Async<Boolean> visitAll(String after) {
+    return index
+        .allConsumers(after)
+        .then(page ->
+            Async.all(page.entries(), TopicInspector.CONCURRENCY, this::visit)
+                .then(_ -> page.next().isEmpty() ? Async.of(true) : visitAll(page.next())));
+  }
+
+  private Async<Boolean> visit(IndexEntry consumer) {
+    return context
+        .call(consumer, new ReadConsumer(consumer))
+        .then(_ -> consumer.kind() == Kind.GROUP ? keepDeadLetters(consumer) : Async.of(true));
+  }
+
+  private Async<Boolean> keepDeadLetters(IndexEntry group) {
+    LedgerName ledger = LedgerName.of(new GroupName(group.topic(), group.name()).deadLetters());
+    Async<Ledgers.HoldResult> keep =
+        done ->
+            context
+                .ledgers()
+                .hold(ledger, HoldNames.ALL_DEAD_LETTERS, context.ledgerTimeout(), done);
+    return inspector
+        .summary(ledger)
+        .then(dead ->
+            dead.first() <= dead.last() && dead.backlog().isEmpty()
+                ? keep.map(_ -> true)
+                : Async.of(true));
+  }
+}
