@@ -62,6 +62,18 @@ final class SettingsBinderTest {
   }
 
   @Test
+  void acceptsUnitsForSizesThatDefaultToZero() {
+    StandardEnvironment environment = new StandardEnvironment();
+    Map<String, Object> file =
+        Map.of("kringle.store.rocksdb.cache", "64MB", "kringle.store.rocksdb.memtable", "16MB");
+    environment.getPropertySources().addLast(new MapPropertySource("file", file));
+
+    assertThat(new SettingsBinder(environment).bind())
+        .containsEntry("store.rocksdb.cache", String.valueOf(64 << 20))
+        .containsEntry("store.rocksdb.memtable", String.valueOf(16 << 20));
+  }
+
+  @Test
   void variablesOverrideFilesAndUnrelatedOnesAreIgnored() {
     NodeConfig config =
         bind(
