@@ -69,6 +69,30 @@ class RingDiagnosisTest {
   }
 
   @Test
+  void warnsOfMixedFormatsWithinOneVersion() {
+    NodeInfo c = node("c", State.UP, List.of(ARC));
+    NodeInfo earlier =
+        new NodeInfo(
+            c.member(),
+            c.ringId(),
+            true,
+            ZERO,
+            ZERO,
+            List.of(),
+            List.of(),
+            c.arcs(),
+            Map.of(),
+            c.vitals(),
+            Map.of(),
+            2);
+
+    assertThat(healthWith(earlier).warnings())
+        .singleElement()
+        .asString()
+        .contains("1 (format 2), 1 (format 3)");
+  }
+
+  @Test
   void theRiskOfAnyNodeDegradesTheRing() {
     RingHealth health = healthWith(node("c", State.UP, List.of(ARC), "a blob has one copy"));
 

@@ -1,6 +1,7 @@
 package io.kringle.cli.backup;
 
 import static io.kringle.cli.backup.SimulatedEndpoint.verify;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +16,7 @@ import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.common.Sha256;
 import io.kringle.node.Schemas;
+import io.kringle.node.config.Release;
 import io.kringle.node.operations.BackupFormat;
 import io.kringle.node.operations.BlobFrames;
 import io.kringle.node.operations.OperationFailure;
@@ -37,12 +39,17 @@ import io.kringle.testing.SimulatedRing;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The bytes of backup files, and files that must be refused. */
 final class BackupFormatTest {
@@ -104,11 +111,27 @@ final class BackupFormatTest {
     return file(Id.ZERO, HEAD, MESSAGE, RECORD, CLOCK, ITEM);
   }
 
-  /** Users keep such files for years: if this fails, the old bytes must still be restorable. */
+  /** A change of these bytes needs a new format, and the files of the earlier ones stay. */
   @Test
   void theFormatIsStable() throws IOException {
-    byte[] file = sample();
-    Golden.check("backup.txt", HexFormat.of().formatHex(file).replaceAll(".{1,64}", "$0\n"));
+    Golden.check(
+        "backup-format-" + Release.FORMAT + ".txt",
+        HexFormat.of().formatHex(sample()).replaceAll(".{1,64}", "$0\n"));
+  }
+
+  static IntStream formats() {
+    return IntStream.rangeClosed(1, Release.FORMAT);
+  }
+
+  private static byte[] fileOf(int format) throws IOException {
+    Path golden = Path.of("src/test/golden/backup-format-" + format + ".txt");
+    return HexFormat.of().parseHex(String.join("", Files.readAllLines(golden)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("formats")
+  void restoresTheFileOfEachFormat(int format) throws IOException {
+    byte[] file = fileOf(format);
     assertThat(BackupSummary.of(verify(file).contents()))
         .isEqualTo(new BackupSummary(1, 1, 1, 0, file.length));
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {
@@ -118,6 +141,26 @@ final class BackupFormatTest {
           BackupSummary.of(verify(new SimulatedEndpoint(ring).backup()).contents());
       assertThat(again).isEqualTo(new BackupSummary(1, 1, 1, 0, again.bytes()));
     }
+  }
+
+  @Test
+  void namesTheFormatOfAFileThatItCannotRead() {
+    assertRefused("it has format 12, but", "kringle backup 12\nframes".getBytes(UTF_8));
+    assertRefused("a newer version has written it", "kringle backup 12\n".getBytes(UTF_8));
+    assertRefused("no released version has written it", "kringle backup 0\n".getBytes(UTF_8));
+    assertRefused("it is truncated", "kringle backup 1".getBytes(UTF_8));
+    assertRefused("not that of a backup", "id,name\n".getBytes(UTF_8));
+  }
+
+  @Test
+  void refusesPageOfAnotherBuildWithTheLabelOfFormat1() throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    byte[] page = CODEC.encode(new Content(1_000, 3_000, 2, 0, List.of(HEAD)));
+    new BackupFormat.FrameWriter(bytes)
+        .write(BackupFormat.PAGE, Arrays.copyOf(page, page.length - 1));
+    String text = bytes.toString(ISO_8859_1).replaceFirst("\\d+", "1");
+
+    assertRefused("a page has neither format 1", text.getBytes(ISO_8859_1));
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.kringle.common.Failure;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
+import io.kringle.pubsub.protocol.support.ChunkLedger;
 import io.kringle.pubsub.protocol.support.ChunkManifest;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.zip.CRC32C;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -127,6 +129,25 @@ class LargeMessagesTest {
     cluster.run(5);
 
     assertThat(read.value()).extracting(TopicOperations.Event::sequence).containsExactly(1L);
+  }
+
+  @Test
+  void deliversMessageWhoseChunksLieInTheChunkLedger() {
+    Bytes message = message(1, ChunkManifest.CHUNK_BYTES + 5);
+    Id chunks = ChunkLedger.name(TOPIC).id();
+    cluster.ledgers.put(chunks, ChunkManifest.chunk(message, 0));
+    cluster.ledgers.put(chunks, Bytes.utf8("of another publisher"));
+    cluster.ledgers.put(chunks, ChunkManifest.chunk(message, 1));
+    CRC32C checksum = new CRC32C();
+    checksum.update(message.array());
+    cluster.ledgers.put(
+        Id.ofKey(TOPIC),
+        new ChunkManifest(message.size(), (int) checksum.getValue(), 0, List.of(1L, 3L)).encode());
+
+    List<Bytes> heard = listen(cluster.nodes.get(3));
+    cluster.run(10);
+
+    assertThat(heard).containsExactly(message);
   }
 
   @Test

@@ -190,10 +190,10 @@ class DataDirectoryTest {
   void refusesNewerFormatWithoutModifyingIt() throws IOException {
     open("data").close();
     Path file = temporary.resolve("data/identity.json");
-    Files.writeString(file, "{\"format\":2}");
+    Files.writeString(file, "{\"format\":99}");
 
-    assertThatThrownBy(() -> open("data")).hasMessageContaining("format 2");
-    assertThat(Files.readString(file)).isEqualTo("{\"format\":2}");
+    assertThatThrownBy(() -> open("data")).hasMessageContaining("format 99");
+    assertThat(Files.readString(file)).isEqualTo("{\"format\":99}");
   }
 
   @Test

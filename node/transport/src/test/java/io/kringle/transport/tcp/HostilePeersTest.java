@@ -114,6 +114,26 @@ class HostilePeersTest {
   }
 
   @Test
+  void nodeWithMigratedDataRefusesOnlyPeersOfAnEarlierVersion() throws IOException {
+    TcpIdentity identity =
+        new TcpIdentity(Id.ofKey("migrated"), 1, Optional.empty(), TestNode.open(), 2);
+    try (TestNode migrated = TestNode.start(loops.next(), TestNode.config(), identity);
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), migrated.endpoint().port())) {
+      ByteBuf bytes = Unpooled.buffer();
+      Handshake.write(
+          bytes,
+          new Hello(
+              false, 1, 1, 0, STRANGER, 1, 1, 1, Optional.empty(), Optional.empty(), NOWHERE));
+      send(socket, bytes);
+
+      assertThat(((Refusal) readGreeting(socket)).reason())
+          .contains("upgrade all nodes and Java clients");
+      assertThat(node.send(migrated.self(), new Numbered(1))).isTrue();
+      eventually(() -> migrated.numbers().contains(1));
+    }
+  }
+
+  @Test
   void refusesUnreachableAdvertisedAddress() throws IOException {
     for (Endpoint nowhere :
         List.of(
