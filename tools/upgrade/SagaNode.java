@@ -6,20 +6,22 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Joins a ring, runs one half of a saga, and leaves. The arguments are the seeds and the phase:
- * {@code begin} on the old version, and {@code finish} on the new one.
+ * Runs one half of a saga as a client of a ring. The arguments are the seeds, the saga's name and
+ * the phase: {@code begin} on the old version, and {@code finish} on the new one.
  */
 final class SagaNode {
   public static void main(String[] arguments) throws InterruptedException {
-    String phase = arguments[1];
+    String name = arguments[1];
+    String phase = arguments[2];
     CountDownLatch halfway = new CountDownLatch(1);
     try (Kringle node =
         Kringle.builder()
+            .client()
             .seeds(arguments[0].split(","))
             .set("start-timeout", "3m")
             .startAndWait()) {
       node.sagas()
-          .define("trip", String.class)
+          .define(name, String.class)
           .stepWithResult("first", (input, saga) -> phase + " " + input)
           .step(
               "second",
@@ -34,14 +36,13 @@ final class SagaNode {
               })
           .maxAttempts(100)
           .register();
-      KringleSaga<String> trips = node.sagas().saga("trip", String.class);
+      KringleSaga<String> trips = node.sagas().saga(name, String.class);
       if (phase.equals("begin")) {
         trips.start("1", "Oslo").await();
         halfway.await();
       } else if (trips.outcome("1", Duration.ofMinutes(3)).await().state() != SagaState.COMPLETED) {
         throw new IllegalStateException("the saga did not complete");
       }
-      node.leave().await();
     }
   }
 }

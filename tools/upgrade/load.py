@@ -6,6 +6,7 @@ import random
 import threading
 
 from ring import Failure, Unavailable, await_true, check, check_equal
+from streams import acknowledgement
 
 # The number of operations that every client must complete in each phase of the upgrade.
 PROGRESS = 30
@@ -86,10 +87,10 @@ class Load:
         start = '' if deliveries else '&from=oldest'
         for event in self.stream(node, f'/v1/topics/load?{kind}=load&acknowledge{start}'):
             if event.get('event') == 'subscribed':
-                acknowledge = json.loads(event['data'])['answers']
+                subscribed = json.loads(event['data'])
             elif event.get('event') == 'message':
                 deliveries.append(event['data'])
-                self.ring.send('POST', f'{acknowledge}/{event["id"]}', node=node, expect=(204, 404))
+                self.ring.send('POST', acknowledgement(subscribed, event['id']), node=node, expect=(204, 404))
 
     def await_clients(self, condition, what):
         def holds():

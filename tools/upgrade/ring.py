@@ -1,4 +1,4 @@
-"""Three node processes on loopback, and an HTTP client for them."""
+"""Node processes on loopback, and an HTTP client for them."""
 import contextlib
 import http.client
 import json
@@ -63,24 +63,32 @@ def reserve_port(reservations):
 class Node:
     """A node that keeps its addresses and its data directory across versions."""
 
-    def __init__(self, name, work, listen_port, http_port, seeds):
+    def __init__(self, name, work, listen_port, http_port):
         self.name = name
         self.data = work / name
         self.log = work / f'{name}.log'
+        self.address = f'127.0.0.1:{listen_port}'
         self.http_port = http_port
-        self.options = [f'--name={name}', f'--data={self.data}', f'--listen=127.0.0.1:{listen_port}',
-                        f'--http=127.0.0.1:{http_port}', f'--seeds={seeds}', '--expect=3',
-                        f'--config={work}/kringle.conf']
+        self.options = [f'--name={name}', f'--data={self.data}', f'--listen={self.address}',
+                        f'--http=127.0.0.1:{http_port}', f'--config={work}/kringle.conf']
         self.process = None
 
-    def launch(self, home):
+    def launch(self, build):
         with self.log.open('a') as log:
-            print(f'== starting {home}', file=log, flush=True)
-            self.process = subprocess.Popen([home / 'bin/kringle', 'node', *self.options], stdin=subprocess.DEVNULL,
+            print(f'== starting {build.command}', file=log, flush=True)
+            self.process = subprocess.Popen([build.command, 'node', *self.options], stdin=subprocess.DEVNULL,
                                             stdout=log, stderr=log)
+
+    def kill(self):
+        if self.process:
+            self.process.kill()
+            self.process.wait()
 
     def stop(self):
         self.process.terminate()
+        self.await_stopped()
+
+    def await_stopped(self):
         await_true(lambda: self.process.poll() is not None, f'{self.name} to stop')
         check_equal(self.process.returncode, 0, f'the exit code of {self.name}')
 
@@ -114,29 +122,38 @@ class Node:
 class Ring:
     """Sends each request to a random node. Leaving the with block kills the processes."""
 
-    def __init__(self, work):
+    def __init__(self, work, size=3):
+        work.mkdir(parents=True, exist_ok=True)
         self.work = work
         self.reservations = contextlib.ExitStack()
-        ports = [reserve_port(self.reservations) for _ in range(6)]
-        self.seeds = ','.join(f'127.0.0.1:{port}' for port in ports[:3])
-        self.nodes = [Node(f'node-{i + 1}', work, ports[i], ports[i + 3], self.seeds) for i in range(3)]
+        self.nodes = []
+        for _ in range(size):
+            self.add_node()
+        self.seeds = ','.join(node.address for node in self.nodes)
+        if size > 1:
+            for node in self.nodes:
+                node.options += [f'--seeds={self.seeds}', f'--expect={size}']
         self.token = None
         (work / 'kringle.conf').write_text(f'kringle {{ http-gateway.access = tokens, start-timeout = {TIMEOUT}s }}\n'
-                                           'kringle.http-gateway.heartbeat = 1s\n')
+                                           'kringle { http-gateway.heartbeat = 1s, leases.recovery-delay = 1s }\n')
+
+    def add_node(self):
+        node = Node(f'node-{len(self.nodes) + 1}', self.work, reserve_port(self.reservations),
+                    reserve_port(self.reservations))
+        self.nodes.append(node)
+        return node
 
     def __enter__(self):
         return self
 
     def __exit__(self, *_):
         for node in self.nodes:
-            if node.process:
-                node.process.kill()
-                node.process.wait()
+            node.kill()
         self.reservations.close()
 
-    def start(self, home):
+    def start(self, build):
         for node in self.nodes:
-            node.launch(home)
+            node.launch(build)
         self.await_ready()
         first = self.nodes[0]
         bootstrap = (first.data / 'admin-token').read_text().strip()
@@ -154,11 +171,11 @@ class Ring:
     def await_whole(self):
         def is_whole():
             ring = self.send('GET', '/v1/ring/nodes').json()
-            return len(ring['nodes']) == 3 and ring['arcs'] and all(
-                arc['health'] == 'ok' and len(arc['members']) == 3 for arc in ring['arcs'])
+            return len(ring['nodes']) == len(self.nodes) and ring['arcs'] and all(
+                arc['health'] == 'ok' and len(arc['members']) == min(3, len(self.nodes)) for arc in ring['arcs'])
 
         self.await_ready()
-        await_true(is_whole, 'three healthy replicas of every arc')
+        await_true(is_whole, 'all replicas of every arc to be healthy')
 
     def send(self, method, path, body=None, headers=None, node=None, token=None, expect=(200, 201, 202, 204)):
         """Sends a request once."""

@@ -1,142 +1,571 @@
-"""Data of every kind that the old version stores and the new version must understand. Add each new kind here."""
-import contextlib
+"""Data of every kind that one version stores and every later version must understand. Add each new kind here.
+
+The committed directories and backups hold what this file wrote at their time. So leave the data of an existing kind as
+it is, and add a class to KINDS instead: data is checked only for the kinds that it was written with.
+
+Times to live, retention, delays, leases and idempotency keys count only while the ring runs. Nothing here expires by
+the calendar, so the committed files are valid in any year.
+"""
+import functools
 import json
-import subprocess
 import time
+from collections.abc import Callable
+from contextlib import AbstractContextManager
 from pathlib import Path
+from typing import Any
 
-from ring import TIMEOUT, Failure, await_true, check, check_equal
+from archive import report
+from builds import Build, run_logged
+from parallel import run_all
+from ring import Ring, Unavailable, await_true, check, check_equal
+from streams import Json, Stream, serving
 
-RECORDS = 50
-HOUR_MILLIS = 3_600_000
-BLOB = ','.join(map(str, range(20_000)))
+DAY_MILLIS = 86_400_000
+CENTURY_DAYS = 36_500
+DECADE_DAYS = 3_650
+
+
+def compressible(kilobytes: int) -> str:
+    """Returns a text that takes little room in a zip file, but shows any part that is missing or out of place."""
+    return ''.join(f'{number:.<1000}' for number in range(kilobytes))
+
+
+def check_remaining(millis: int, days: int, what: str) -> None:
+    check((days - 1) * DAY_MILLIS < millis <= days * DAY_MILLIS, f'{what} of {days} days is now {millis} ms')
+
+
+def text_of(payload: str | Json) -> str:
+    """Format 1 sends the body and the result of a task as plain text."""
+    return payload if isinstance(payload, str) else payload['value']
+
+
+class Kind:
+    """One kind of data. Its names start with self.name, and self.saved has what the ring chose for it, as JSON."""
+
+    def __init__(self, data: 'StoredData', saved: Json) -> None:
+        self.ring = data.ring
+        self.call = data.ring.call
+        self.name = data.name
+        self.is_restored = data.is_restored
+        self.began = data.began
+        self.saved = saved
+
+    def create(self, build: Build) -> None:
+        raise NotImplementedError
+
+    def verify(self) -> None:
+        """Checks the data without consuming it."""
+        raise NotImplementedError
+
+    def resume(self, build: Build) -> None:
+        """Continues the work that was left unfinished. Afterwards, verify no longer holds."""
+
+    def get(self, path: str) -> Any:
+        return self.call('GET', path).json()
+
+
+class Records(Kind):
+    VALUES = {**{str(i): f'<{i}/>' for i in range(50)}, 'large': compressible(600)}
+
+    def create(self, build: Build) -> None:
+        call, kv = self.call, f'/v1/kv/{self.name}'
+        self.saved['versions'] = {
+            key: call('PUT', f'{kv}/record/{key}', value, {'Content-Type': 'text/xml'}).headers['ETag']
+            for key, value in self.VALUES.items()}
+        call('PUT', f'{kv}/deleted', 'gone')
+        call('DELETE', f'{kv}/deleted', expect=(204, 404))
+        self.saved['deleted'] = call('GET', f'{kv}/deleted', expect=(404,)).headers['ETag']
+        call('PUT', f'{kv}/fenced', 'guarded', {'Kringle-Fence': '42'})
+        self.saved['counter'] = call('POST', f'/v1/counters/{self.name}/counter?by=7').json()['value']
+
+    def verify(self) -> None:
+        call, kv = self.call, f'/v1/kv/{self.name}'
+        for key, value in self.VALUES.items():
+            record = call('GET', f'{kv}/record/{key}')
+            check(record.text == value, f'record/{key} has changed to {record.text[:100]!r}')
+            check_equal(record.headers['Content-Type'], 'text/xml', f'the content type of record/{key}')
+            version, saved = record.headers['ETag'], self.saved['versions'][key]
+            if self.is_restored:
+                check(int(version.strip('"')) > int(saved.strip('"')), f'record/{key} was restored as {version}')
+            else:
+                check_equal(version, saved, f'the version of record/{key}')
+        check_equal(self.get(f'/v1/kv:count?prefix={self.name}/record/')['count'], len(self.VALUES), 'the count')
+        deleted = call('GET', f'{kv}/deleted', expect=(404,))
+        if not self.is_restored:
+            check_equal(deleted.headers['ETag'], self.saved['deleted'], 'the version of a deleted record')
+        call('PUT', f'{kv}/fenced', 'stale', {'Kringle-Fence': '41'}, expect=(412,))
+        check_equal(call('GET', f'{kv}/counter').text, str(self.saved['counter']), 'the counter')
+
+    def resume(self, build: Build) -> None:
+        path = f'/v1/kv/{self.name}/record/large'
+        self.call('PUT', path, 'small', {'If-Match': self.call('GET', path).headers['ETag']}, expect=(200, 412))
+        check(self.call('GET', path).text == 'small', 'a write with the current version had no effect')
+
+
+class Expiry(Kind):
+    def create(self, build: Build) -> None:
+        call, kv, expiry = self.call, f'/v1/kv/{self.name}/ttl', f'/v1/expiry/{self.name}/ttl'
+        call('PUT', f'{kv}/initial?ttl={CENTURY_DAYS}d', 'initial')
+        call('PUT', f'{kv}/added', 'added')
+        call('PUT', f'{expiry}/added?ttl={CENTURY_DAYS}d')
+
+        def remove_in_time() -> bool:
+            call('PUT', f'{kv}/removed?ttl=2s', 'removed')
+            return call('DELETE', f'{expiry}/removed', expect=(204, 404)).status == 204
+
+        await_true(remove_in_time, 'a time to live to be removed')
+        # Once this has expired, so has the time that was removed.
+        call('PUT', f'{kv}/expired?ttl=2s', 'expired')
+        self.await_expired('expired')
+
+    def verify(self) -> None:
+        for key in ('initial', 'added'):
+            ttl = self.get(f'/v1/expiry/{self.name}/ttl/{key}').get('ttlMillis', 0)
+            check_remaining(ttl, CENTURY_DAYS, f'the {key} time to live')
+        check_equal(self.get(f'/v1/expiry/{self.name}/ttl/removed').get('ttlMillis'), None, 'a removed time to live')
+        self.call('GET', f'/v1/kv/{self.name}/ttl/expired', expect=(404,))
+        self.check_listed(['added', 'initial', 'removed'])
+
+    def resume(self, build: Build) -> None:
+        self.call('DELETE', f'/v1/expiry/{self.name}/ttl/initial')
+        for key in ('added', 'removed'):
+            self.call('PUT', f'/v1/expiry/{self.name}/ttl/{key}?ttl=100ms', expect=(204, 404))
+            self.await_expired(key)
+        self.check_listed(['initial'])
+
+    def await_expired(self, key: str) -> None:
+        await_true(lambda: self.call('GET', f'/v1/kv/{self.name}/ttl/{key}', expect=(200, 404)).status == 404,
+                   f'ttl/{key} to expire')
+
+    def check_listed(self, values: list[str]) -> None:
+        prefix = f'{self.name}/ttl/'
+        keys = [prefix + value for value in values]
+        records = self.list_all(f'/v1/kv?prefix={prefix}', 'records')
+        check_equal([(record['key'], record['value']) for record in records], list(zip(keys, values, strict=True)),
+                    'the listed records')
+        check_equal(self.list_all(f'/v1/kv:keys?prefix={prefix}', 'keys'), keys, 'the listed keys')
+        check_equal(self.get(f'/v1/kv:count?prefix={prefix}')['count'], len(keys), 'the count')
+
+    def list_all(self, path: str, field: str) -> list[Any]:
+        page = self.get(path)
+        items = page[field]
+        while 'next' in page:
+            page = self.get(f'{path}&after={page["next"]}')
+            items += page[field]
+        return items
+
+
+class Transaction(Kind):
+    BALANCES = {'ann': '70', 'bob': '30'}
+
+    def create(self, build: Build) -> None:
+        self.call('PUT', f'/v1/kv/{self.name}/balance/draft', '100')
+        self.transact([*({'put': f'{self.name}/balance/{key}', 'value': value} for key, value in self.BALANCES.items()),
+                       {'delete': f'{self.name}/balance/draft'}])
+
+    def verify(self) -> None:
+        results = self.transact([{'get': f'{self.name}/balance/{key}'} for key in (*self.BALANCES, 'draft')])
+        check_equal([result.get('value') for result in results], [*self.BALANCES.values(), None], 'the balances')
+
+    def resume(self, build: Build) -> None:
+        """Fails if the committed transaction has left a key locked."""
+        self.transact([{'put': f'{self.name}/balance/{key}', 'value': '50'} for key in self.BALANCES])
+        for key in self.BALANCES:
+            check_equal(self.call('GET', f'/v1/kv/{self.name}/balance/{key}').text, '50', f'the balance of {key}')
+
+    def transact(self, operations: list[Json]) -> list[Json]:
+        return self.call('POST', '/v1/transactions', json.dumps({'then': operations})).json()['results']
+
+
+class TopicKind(Kind):
+    def publish(self, topic: str, key: object, message: str) -> int:
+        return self.call('POST', f'/v1/topics/{topic}', message, {'Idempotency-Key': str(key)}).json()['sequence']
+
+    def status(self, topic: str) -> Json:
+        return self.get(f'/v1/topics/{topic}/status')
+
+    def read(self, topic: str, query: str, last: int) -> dict[int, str]:
+        """Returns the messages up to the last by their numbers, and acknowledges them if the query says so."""
+        received: dict[int, str] = {}
+
+        def read_on() -> bool:
+            with Stream(self.ring, f'/v1/topics/{topic}?{query}') as stream:
+                for event in stream.messages():
+                    received[int(event['id'].partition('@')[0])] = event['data']
+                    if 'acknowledge' in query:
+                        stream.acknowledge(event)
+                    if received.keys() >= set(range(min(received), last + 1)) and last in received:
+                        break
+            return True
+
+        await_true(read_on, f'the messages of {topic}?{query}')
+        return received
+
+
+class Messages(TopicKind):
+    # Above 900 KiB, a message is stored in chunks. The last one begins like the list of such chunks.
+    MESSAGES = {1: 'first', 2: compressible(1500), 3: '\0kringle:pieces\0 is only text'}
+    RETENTION = {'items': 500, 'bytes': 9_000_000, 'ageMillis': CENTURY_DAYS * DAY_MILLIS}
+
+    def create(self, build: Build) -> None:
+        topic = f'{self.name}-messages'
+        self.call('PUT', f'/v1/topics/{topic}/retention?items=500&bytes=9000000&age={CENTURY_DAYS}d')
+        self.publish(topic, 1, self.MESSAGES[1])
+        self.read(topic, 'durable=reader&from=oldest&acknowledge', 1)
+        await_true(lambda: self.status(topic)['durables'], 'the durable subscription to be stored')
+        for number in (2, 3):
+            self.publish(topic, number, self.MESSAGES[number])
+
+    def verify(self) -> None:
+        topic = f'{self.name}-messages'
+        check_equal(self.publish(topic, 1, self.MESSAGES[1]), 1, 'the number of a repeated message')
+        status = self.status(topic)
+        check_equal({key: status['retention'][key] for key in self.RETENTION}, self.RETENTION, 'the retention')
+        check_equal((status['firstSequence'], status['lastSequence']), (1, 3), 'the retained messages')
+        self.check_received(self.read(topic, 'from=oldest', 3), 1)
+
+    def resume(self, build: Build) -> None:
+        topic = f'{self.name}-messages'
+        self.check_received(self.read(topic, 'durable=reader&acknowledge', 3), 2)
+        check_equal(self.publish(topic, 4, 'next'), 4, 'the number of the next message')
+
+    def check_received(self, received: dict[int, str], first: int) -> None:
+        for number in range(first, 4):
+            message = received.get(number, '')
+            check(message == self.MESSAGES[number],
+                  f'message {number} has {len(message)} characters, and begins with {message[:50]!r}')
+
+
+class Consumers(TopicKind):
+    """Each consumer has a topic to itself, so that the other cannot keep its messages for it."""
+
+    CONSUMERS = ('durable', 'group')
+
+    def create(self, build: Build) -> None:
+        for kind in self.CONSUMERS:
+            for number in range(1, 6):
+                self.publish(f'{self.name}-{kind}', number, str(number))
+            await_true(lambda kind=kind: self.acknowledge_five(kind), f'the {kind} consumer to acknowledge')
+            for number in range(6, 11):
+                self.publish(f'{self.name}-{kind}', number, str(number))
+
+    def acknowledge_five(self, kind: str) -> bool:
+        with Stream(self.ring, f'/v1/topics/{self.name}-{kind}?{kind}=idle&from=oldest&acknowledge') as stream:
+            for event in stream:
+                if event.get('event') == 'message':
+                    stream.acknowledge(event)
+                elif self.positions(kind) == [('idle', 5, 0)]:
+                    return True
+        return False
+
+    def positions(self, kind: str) -> list[tuple[str, int, int]]:
+        return [(each['name'], each['offset'], each['lag']) for each in self.status(f'{self.name}-{kind}')[f'{kind}s']]
+
+    def verify(self) -> None:
+        for kind in self.CONSUMERS:
+            check_equal(self.positions(kind), [('idle', 5, 5)], f'the name, offset and lag of the {kind} consumer')
+
+    def resume(self, build: Build) -> None:
+        for kind in self.CONSUMERS:
+            topic = f'{self.name}-{kind}'
+            last = self.outgrow_retention(topic) if build.keeps_backlogs else 10
+            check_equal(self.read(topic, f'{kind}=idle&acknowledge', last), {n: str(n) for n in range(6, last + 1)},
+                        f'the messages after the position of the {kind} consumer')
+
+    def outgrow_retention(self, topic: str) -> int:
+        """Leaves the backlog as the only reason to keep messages, and returns the number of the last."""
+        last = 10
+
+        def is_backlog_full() -> bool:
+            nonlocal last
+            try:
+                last = self.ring.send('POST', f'/v1/topics/{topic}', str(last + 1),
+                                      {'Idempotency-Key': str(last + 1)}).json()['sequence']
+            except Unavailable as problem:
+                if 'backlog' not in str(problem).partition(': ')[2]:
+                    raise
+                return True
+            return False
+
+        # A consumer from format 1 gets its hold soon after the start. The status does not show holds, but a quota does.
+        self.call('PUT', f'/v1/topics/{topic}/retention?backlog-bytes=1')
+        await_true(is_backlog_full, f'{topic} to keep the backlog of its idle consumer')
+        self.call('PUT', f'/v1/topics/{topic}/retention?items=2')
+        for number in range(last + 1, last + 11):
+            last = self.publish(topic, number, str(number))
+        await_true(lambda: self.status(topic)['firstSequence'] > 1, f'{topic} to remove acknowledged messages')
+        return last
+
+
+class DeadLetter(TopicKind):
+    def create(self, build: Build) -> None:
+        topic = f'{self.name}-poison'
+        self.publish(topic, 1, 'poison')
+
+        def ignore_message() -> bool:
+            query = 'group=picky&from=oldest&acknowledge&max-attempts=1&ack-timeout=1s&retry-delay=10ms'
+            with Stream(self.ring, f'/v1/topics/{topic}?{query}') as stream:
+                return any(self.letters() and self.status(topic)['groups'][0]['lag'] == 0 for _ in stream)
+
+        await_true(ignore_message, 'a dead letter')
+
+    def letters(self) -> list[Json]:
+        return self.get(f'/v1/topics/{self.name}-poison/groups/picky/dead-letters')['messages']
+
+    def verify(self) -> None:
+        check_equal([(letter['value'], letter['failure']['sequence'], letter['failure']['attempts'])
+                     for letter in self.letters()], [('poison', 1, 1)], 'the dead letters')
+
+    def resume(self, build: Build) -> None:
+        topic = f'{self.name}-poison'
+        self.call('POST', f'/v1/topics/{topic}/groups/picky/dead-letters?message=1')
+        check_equal(self.read(topic, 'group=picky&acknowledge', 2), {2: 'poison'}, 'the republished dead letter')
+
+
+class Tasks(Kind):
+    WAITING = {'delayed': f'&in={DECADE_DAYS}d', 'due': '', 'lane-1': '&lane=ann', 'lane-2': '&lane=ann'}
+
+    def create(self, build: Build) -> None:
+        for body in ('done', 'dead'):
+            self.saved[body] = self.enqueue(body, '')
+        with serving(self.ring, f'/v1/queues/{self.name}/work',
+                     lambda task: ('', 'its result') if task['value'] == 'done' else ('?failed&no-retry', 'its fault')):
+            for body in ('done', 'dead'):
+                self.await_state(body, body)
+        # The queue would hand new tasks to the worker until it learns of the disconnect.
+        await_true(lambda: self.get(f'/v1/queues/{self.name}')['nodes'] == 0, 'the worker to be gone')
+        for body, options in self.WAITING.items():
+            self.saved[body] = self.enqueue(body, options)
+
+    def verify(self) -> None:
+        for body, options in self.WAITING.items():
+            task = self.task(body)
+            check_equal((task['state'], text_of(task['body'])), ('waiting', body), f'the task {body}')
+            check_equal(self.enqueue(body, options), self.saved[body], f'the task with the unique key {body}')
+        done, dead = self.task('done'), self.task('dead')
+        check_equal((done['state'], text_of(done['result'])), ('done', 'its result'), 'the finished task')
+        check_equal(self.enqueue('done', ''), self.saved['done'], 'the task with the unique key done')
+        check_equal((dead['state'], text_of(dead['body'])), ('dead', 'dead'), 'the dead task')
+        check('its fault' in dead['reason'], f'the reason of the dead task is now {dead["reason"]!r}')
+        queue = self.get(f'/v1/queues/{self.name}')
+        check_equal((queue['waiting'], queue['running'], queue['dead']), (4, 0, 1), 'waiting, running and dead tasks')
+
+    def resume(self, build: Build) -> None:
+        def work(task: Json) -> tuple[str, str]:
+            if task['value'] == 'lane-2':
+                check_equal(self.task('lane-1')['state'], 'done', 'the earlier task of the lane')
+            return '', task['value']
+
+        self.call('POST', f'/v1/queues/{self.name}/tasks/{self.saved["dead"]}/retry', expect=(204, 409))
+        with serving(self.ring, f'/v1/queues/{self.name}/work?concurrency=8', work):
+            for body in ('due', 'lane-1', 'lane-2', 'dead'):
+                self.await_state(body, 'done')
+                check_equal(text_of(self.task(body)['result']), body, 'the body that the worker got')
+        check_equal(self.task('delayed')['state'], 'waiting', 'the state of the delayed task')
+
+    def enqueue(self, body: str, options: str) -> str:
+        return self.call('POST', f'/v1/queues/{self.name}/tasks?unique={body}{options}', body).json()['id']
+
+    def task(self, body: str) -> Json:
+        return self.get(f'/v1/queues/{self.name}/tasks/{self.saved[body]}')
+
+    def await_state(self, body: str, state: str) -> None:
+        await_true(lambda: self.task(body)['state'] == state, f'the task {body} to be {state}')
+
+
+class Schedules(Kind):
+    def create(self, build: Build) -> None:
+        self.call('PUT', f'/v1/queues/{self.name}-ticks/schedules/tick?every=1s&overlaps', 'tick')
+        self.call('PUT', f'/v1/queues/{self.name}-ticks/schedules/yearly?cron=30+9+1+1+*&zone=Asia/Tokyo', 'yearly')
+
+    def verify(self) -> None:
+        path = f'/v1/queues/{self.name}-ticks/schedules'
+        times = self.get(f'{path}/yearly')['times']
+        check('30 9 1 1 *' in times and 'Asia/Tokyo' in times, f'the times of the yearly schedule are now {times}')
+        added = self.get(f'{path}/tick')['added']
+        await_true(lambda: self.get(f'{path}/tick')['added'] > added, 'the schedule to add a task')
+
+
+class Leases(Kind):
+    def create(self, build: Build) -> None:
+        self.call('PUT', f'/v1/pools/{self.name}-pool/resources/only')
+        for name, path in self.paths().items():
+            self.saved[name] = self.call('POST', f'{path}?ttl=24h').json()['token']
+
+    def paths(self) -> dict[str, str]:
+        return {'lock': f'/v1/leases/{self.name}-lock', 'pool': f'/v1/pools/{self.name}-pool'}
+
+    def verify(self) -> None:
+        for name, path in self.paths().items():
+            renew = f'/v1/leases/{self.name}-{name}/{self.saved[name]}/renew'
+            if self.is_restored:
+                self.call('POST', renew, expect=(409,))
+            else:
+                self.call('POST', renew)
+                self.call('POST', f'{path}?ttl=1h', expect=(409,))
+
+    def resume(self, build: Build) -> None:
+        for name, path in self.paths().items():
+            self.call('DELETE', f'/v1/leases/{self.name}-{name}/{self.saved[name]}', expect=(204, 409))
+            token = self.call('POST', f'{path}?ttl=1h&wait=20s').json()['token']
+            check(token > self.saved[name], f'the fencing token of the {name} went from {self.saved[name]} to {token}')
+
+
+class Entity(Kind):
+    """An account that adds each command to its state, and replies with the sum."""
+
+    # How long an entity promises to remember an idempotency key.
+    KEY_SECONDS = 600
+
+    def create(self, build: Build) -> None:
+        with self.hosting():
+            self.ask(5, 'first')
+            self.ask(2, 'second')
+
+    def verify(self) -> None:
+        [timer] = self.get(f'/v1/entities/{self.name}-account/ann')['timers']
+        check_equal((timer['name'], timer['command']['value']), ('interest', '100'), 'the timer')
+        check_remaining(timer['remainingMillis'], DECADE_DAYS, 'a timer')
+        with self.hosting():
+            if time.monotonic() - self.began < self.KEY_SECONDS:
+                check_equal(self.ask(5, 'first'), '5', 'the reply to a repeated command')
+            else:
+                report("warning: the test has outlasted the entity's idempotency key, which is not checked")
+            check_equal(self.ask(0, None), '7', 'the state')
+
+    def resume(self, build: Build) -> None:
+        with self.hosting():
+            check_equal(self.ask(1, 'third'), '8', 'the reply to a new command')
+
+    def hosting(self) -> AbstractContextManager[None]:
+        def handle(event: Json) -> tuple[str, str]:
+            total = {'value': str(int(text_of(event.get('state', '0'))) + int(text_of(event['command'])))}
+            timer = {'name': 'interest', 'delayMillis': DECADE_DAYS * DAY_MILLIS, 'command': {'value': '100'}}
+            return '', json.dumps({'state': total, 'reply': total, 'timers': [] if 'state' in event else [timer]})
+
+        return serving(self.ring, f'/v1/entity-types/{self.name}-account/commands', handle)
+
+    def ask(self, amount: int, key: str | None) -> str:
+        return call_host(self.ring, f'/v1/entities/{self.name}-account/ann?timeout=25s', str(amount), key)
+
+
+class ServiceCall(Kind):
+    def create(self, build: Build) -> None:
+        self.charge('order-1', 'the first response')
+
+    def verify(self) -> None:
+        check_equal(self.charge('order-1', 'a second response'), 'the first response', 'a repeated call')
+
+    def resume(self, build: Build) -> None:
+        check_equal(self.charge('order-2', 'a new response'), 'a new response', 'a new call')
+
+    def charge(self, key: str, response: str) -> str:
+        path = f'/v1/services/{self.name}-payments'
+        with serving(self.ring, f'{path}?deduplicate=30d', lambda _: ('', response)):
+            return call_host(self.ring, f'{path}/ann?timeout=25s', '12', key)
+
+
+def call_host(ring: Ring, path: str, body: str, key: str | None) -> str:
+    """Calls a service or an entity, as soon as the ring knows of its host."""
+    def call() -> list[str]:
+        response = ring.send('POST', path, body, {'Idempotency-Key': key} if key else {}, expect=(200, 404))
+        return [response.text] if response.status == 200 else []
+
+    return await_true(call, f'a response from {path}')[0]
+
+
+class Saga(Kind):
+    def create(self, build: Build) -> None:
+        self.run(build, 'begin')
+
+    def verify(self) -> None:
+        check_equal(self.get(f'/v1/sagas/{self.name}-trip/1')['state'], 'running', 'the state of the saga')
+
+    def resume(self, build: Build) -> None:
+        self.run(build, 'finish')
+        check_equal(self.get(f'/v1/sagas/{self.name}-trip/1')['state'], 'completed', 'the state of the saga')
+
+    def run(self, build: Build, phase: str) -> None:
+        """Saga steps run only in Java."""
+        run_logged(['java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', build.libraries / '*',
+                    Path(__file__).with_name('SagaNode.java'), self.ring.seeds, f'{self.name}-trip', phase],
+                   self.ring.work / f'saga-{self.name}-{phase}.log')
+
+
+class Tokens(Kind):
+    def create(self, build: Build) -> None:
+        self.call('PUT', f'/v1/kv/{self.name}/public/notice', 'open')
+        for name in ('reader', 'revoked'):
+            token = {'name': f'{self.name}-{name}', 'roles': ['read'], 'keys': [f'{self.name}/public/']}
+            created = self.call('POST', '/v1/tokens', json.dumps(token)).json()
+            self.saved[name] = created['token']
+        self.call('DELETE', f'/v1/tokens/{created["id"]}', expect=(204, 404))
+
+    def verify(self) -> None:
+        self.call('GET', f'/v1/kv/{self.name}/public/notice', token=self.saved['reader'])
+        self.call('GET', f'/v1/kv/{self.name}/counter', token=self.saved['reader'], expect=(403,))
+        self.call('GET', f'/v1/kv/{self.name}/public/notice', token=self.saved['revoked'], expect=(401,))
+
+
+class Blobs(Kind):
+    # Up to 4 KiB, the content is stored with the blob's description.
+    CONTENTS = {'small': 'a small blob', 'large': compressible(100)}
+
+    def create(self, build: Build) -> None:
+        for name, content in self.CONTENTS.items():
+            self.call('POST', f'/v1/blobs?name={self.name}-{name}', content, expect=(201,))
+
+    def verify(self) -> None:
+        for name, content in self.CONTENTS.items():
+            check(self.call('GET', f'/v1/blobs/{self.name}-{name}').text == content, f'the {name} blob has changed')
+
+
+class Cache(Kind):
+    def create(self, build: Build) -> None:
+        self.call('PUT', f'/v1/caches/{self.name}-prices/apple?ttl={DECADE_DAYS}d&max-bytes=1000000', '5')
+
+    def verify(self) -> None:
+        check_equal(self.call('GET', f'/v1/caches/{self.name}-prices/apple').text, '5', 'the cached value')
+        caches = self.get(f'/v1/caches?prefix={self.name}-')['caches']
+        check_equal([(cache['name'], cache['entries']) for cache in caches], [(f'{self.name}-prices', 1)],
+                    'the totals of the caches')
+
+
+KINDS: dict[str, type[Kind]] = {
+    'records': Records, 'expiry': Expiry, 'transaction': Transaction, 'messages': Messages, 'consumers': Consumers,
+    'dead letter': DeadLetter, 'tasks': Tasks, 'schedules': Schedules, 'leases': Leases, 'entity': Entity,
+    'service call': ServiceCall, 'saga': Saga, 'tokens': Tokens, 'blobs': Blobs, 'cache': Cache}
 
 
 class StoredData:
-    def __init__(self, ring):
+    """One set of data of every kind. A ring can hold several sets with different names.
+
+    expected is JSON: create fills it, and another process can then check the set with it. If is_restored, the ring was
+    filled from a backup with blobs and caches, and must keep what docs/guides/backup.md promises.
+    """
+
+    def __init__(self, ring: Ring, name: str, expected: Json | None = None, is_restored: bool = False) -> None:
         self.ring = ring
-        self.call = ring.call
+        self.name = name
+        self.expected: Json = {kind: {} for kind in KINDS} if expected is None else expected
+        self.is_restored = is_restored
+        self.began = time.monotonic()
 
-    def create(self, home):
-        call = self.call
-        self.versions = [call('PUT', f'/v1/kv/record/{i}', f'<{i}/>', {'Content-Type': 'text/xml'}).headers['ETag']
-                         for i in range(RECORDS)]
-        call('PUT', '/v1/kv/expiring?ttl=1h', 'soon')
-        call('PUT', '/v1/kv/deleted', 'gone')
-        call('DELETE', '/v1/kv/deleted', expect=(204, 404))
-        self.deleted_version = call('GET', '/v1/kv/deleted', expect=(404,)).headers['ETag']
-        call('PUT', '/v1/kv/fenced', 'guarded', {'Kringle-Fence': '42'})
-        self.counter = call('POST', '/v1/counters/counter?by=7').json()['value']
+    def restored_in(self, ring: Ring) -> 'StoredData':
+        restored = StoredData(ring, self.name, self.expected, is_restored=True)
+        restored.began = self.began
+        return restored
 
-        for number in range(1, 11):
-            call('POST', '/v1/topics/idle', str(number), {'Idempotency-Key': str(number)})
-        for kind in ('durable', 'group'):
-            await_true(lambda: self.acknowledge_half(kind), f'the {kind} subscription to acknowledge')
+    def create(self, build: Build) -> None:
+        self.for_each_kind(lambda kind: kind.create(build))
 
-        self.delayed = call('POST', '/v1/queues/idle/tasks?in=1h&unique=later', 'later').json()['id']
-        self.due = call('POST', '/v1/queues/idle/tasks?unique=now', 'now').json()['id']
-        call('PUT', '/v1/queues/ticks/schedules/tick?every=1s&overlaps', 'tick')
+    def verify(self) -> None:
+        self.for_each_kind(lambda kind: kind.verify())
 
-        self.lease = call('POST', '/v1/leases/lock?ttl=1h').json()['token']
-        call('PUT', '/v1/pools/pool/resources/only')
-        self.pool_lease = call('POST', '/v1/pools/pool?ttl=1h').json()['token']
+    def resume(self, build: Build) -> None:
+        self.for_each_kind(lambda kind: kind.resume(build))
 
-        self.reader, self.revoked = (
-            call('POST', '/v1/tokens', json.dumps({'name': name, 'roles': ['read'], 'keys': ['record/']})).json()
-            for name in ('reader', 'revoked'))
-        call('DELETE', f'/v1/tokens/{self.revoked["id"]}', expect=(204, 404))
-
-        call('POST', '/v1/blobs?name=blob', BLOB, expect=(201,))
-
-        call('PUT', '/v1/caches/prices/apple?ttl=1h&max-bytes=1000000', '5')
-
-        self.run_saga(home, 'begin')
-
-    def verify(self):
-        """Checks the data without consuming it."""
-        call = self.call
-        for i, version in enumerate(self.versions):
-            record = call('GET', f'/v1/kv/record/{i}', token=self.reader['token'])
-            check_equal((record.text, record.headers['ETag'], record.headers['Content-Type']),
-                        (f'<{i}/>', version, 'text/xml'), f'record/{i}')
-        ttl = call('GET', '/v1/expiry/expiring').json().get('ttlMillis', 0)
-        check(HOUR_MILLIS / 2 < ttl < HOUR_MILLIS, f'a time to live of one hour is now {ttl} ms')
-        check_equal(call('GET', '/v1/kv/deleted', expect=(404,)).headers['ETag'], self.deleted_version,
-                    'the version of a deleted record')
-        call('PUT', '/v1/kv/fenced', 'stale', {'Kringle-Fence': '41'}, expect=(412,))
-        check_equal(call('GET', '/v1/kv/counter').text, str(self.counter), 'the counter')
-
-        for task, body in ((self.delayed, 'later'), (self.due, 'now')):
-            status = call('GET', f'/v1/queues/idle/tasks/{task}').json()
-            # The baseline sends the body as text.
-            stored = status['body'] if isinstance(status['body'], str) else status['body']['value']
-            check_equal((status['state'], stored), ('waiting', body), f'the task {body}')
-            check_equal(call('POST', f'/v1/queues/idle/tasks?unique={body}', body).json()['id'], task,
-                        'the task with a used unique key')
-        added = self.scheduled()
-        await_true(lambda: self.scheduled() > added, 'the schedule to add a task')
-
-        for name, token in (('lock', self.lease), ('pool', self.pool_lease)):
-            call('POST', f'/v1/leases/{name}/{token}/renew')
-        call('POST', '/v1/leases/lock?ttl=1h', expect=(409,))
-        call('POST', '/v1/pools/pool?ttl=1h', expect=(409,))
-
-        call('GET', '/v1/kv/counter', token=self.reader['token'], expect=(403,))
-        call('GET', '/v1/kv/record/0', token=self.revoked['token'], expect=(401,))
-        check_equal(call('GET', '/v1/sagas/trip/1').json()['state'], 'running', 'the state of the saga')
-        check(call('GET', '/v1/blobs/blob').text == BLOB, 'the content of the blob has changed')
-        check_equal(call('GET', '/v1/caches/prices/apple').text, '5', 'the cached value')
-        check_equal([(cache['name'], cache['entries']) for cache in call('GET', '/v1/caches').json()['caches']],
-                    [('prices', 1)], 'the totals of the caches')
-
-    def resume(self, home):
-        """Continues the work that the old version left unfinished."""
-        for kind in ('durable', 'group'):
-            check_equal(await_true(lambda: self.read_rest(kind), f'the {kind} subscription to resume'),
-                        set(range(6, 11)), f'the messages after the position of the {kind} subscription')
-        self.call('DELETE', f'/v1/leases/lock/{self.lease}', expect=(204, 409))
-        check(self.call('POST', '/v1/leases/lock?ttl=1h').json()['token'] > self.lease, 'a fencing token went backwards')
-        self.run_saga(home, 'finish')
-        check_equal(self.call('GET', '/v1/sagas/trip/1').json()['state'], 'completed', 'the state of the saga')
-
-    def scheduled(self):
-        return self.call('GET', '/v1/queues/ticks/schedules/tick').json()['added']
-
-    def subscription(self, query):
-        """Yields events until a deadline, which the stream's heartbeats let this loop notice."""
-        deadline = time.monotonic() + TIMEOUT
-        with contextlib.closing(self.ring.events(self.ring.nodes[0], f'/v1/topics/idle?acknowledge&{query}')) as events:
-            for event in events:
-                check(time.monotonic() < deadline, f'waited {TIMEOUT} s for the messages of the subscription {query}')
-                yield event
-
-    def acknowledge_half(self, kind):
-        for event in self.subscription(f'{kind}=idle&from=oldest'):
-            if event.get('event') == 'subscribed':
-                path = json.loads(event['data'])['answers']
-            elif event.get('event') == 'message' and event['id'] == '5':
-                self.ring.send('POST', f'{path}/5?upto', node=self.ring.nodes[0])
-                # A position is committed within a second, and no event reports it.
-                time.sleep(3)
-                return True
-        return False
-
-    def read_rest(self, kind):
-        received = set()
-        for event in self.subscription(f'{kind}=idle'):
-            if event.get('event') == 'message':
-                received.add(int(event['data']))
-                if received >= set(range(6, 11)):
-                    return received
-        return None
-
-    def run_saga(self, home, phase):
-        """Saga steps run only in Java, so an embedded node joins the ring for a moment."""
-        program = Path(__file__).with_name('SagaNode.java')
-        with (self.ring.work / f'saga-{phase}.log').open('w') as log:
-            try:
-                subprocess.run(['java', '-XX:TieredStopAtLevel=1', '-cp', home / 'lib/*', program, self.ring.seeds, phase],
-                               stdout=log, stderr=log, timeout=2 * TIMEOUT, check=True)
-            except subprocess.SubprocessError as problem:
-                raise Failure(f'an embedded node could not {phase} the saga: {problem}') from problem
-        self.ring.await_whole()
+    def for_each_kind(self, action: Callable[[Kind], None]) -> None:
+        """Runs all kinds at once, because most of them wait for timers, and reports every kind that fails."""
+        run_all({f'{kind} of the set {self.name}': functools.partial(action, KINDS[kind](self, saved))
+                 for kind, saved in self.expected.items()})
