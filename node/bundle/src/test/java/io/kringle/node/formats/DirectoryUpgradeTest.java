@@ -200,6 +200,6 @@ final class DirectoryUpgradeTest {
             StorageKeys.ofCollectionItem(Id.MAX, "t"),
             RecordChecksum.close(codec, shortCounter)));
 
-    assertRefused("an item of a queue, lease or other feature has neither format 1");
+    assertRefused("the data of a queue, entity or other feature has neither format 1");
   }
 }

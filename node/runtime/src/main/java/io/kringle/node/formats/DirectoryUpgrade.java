@@ -123,6 +123,8 @@ public final class DirectoryUpgrade {
     if (isFormat1) {
       try (BlockingStorage storage = BlockingStorage.open(config, directory.records())) {
         migration.run(storage.storage(), storage::commit);
+      } finally {
+        directory.closeNewFiles();
       }
     }
     directory.labelRecords();

@@ -4,7 +4,9 @@ import io.kringle.Retention;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.replication.backup.BackupMessage;
+import io.kringle.replication.messages.stored.Attachment;
 import io.kringle.replication.messages.stored.CollectionClock;
+import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.OpId;
@@ -70,13 +72,19 @@ final class Format1Rows {
       return new Converted(
           row, Optional.of(Stored.UNCERTAIN).filter(_ -> !StorageKeys.isReserved(key)));
     }
-    Optional<Stored> unchanged = Optional.empty();
-    if (!StorageKeys.isReserved(key) || StorageKeys.isValue(key)) {
-      unchanged = RecordChecksum.open(current, row);
-    } else if (format1.decode(row, CHECKSUM_BYTES).orElse(null) instanceof Format1.Value value) {
+    if (StorageKeys.isReserved(key) && !StorageKeys.isValue(key)) {
+      if (!(format1.decode(row, CHECKSUM_BYTES).orElse(null) instanceof Format1.Value value)) {
+        throw UnknownFormatException.unreadable("a row of a topic or another feature");
+      }
       return new Converted(RecordChecksum.close(current, value(key, value)), Optional.empty());
     }
-    Stored stored = unchanged.orElseThrow(() -> UnknownFormatException.unreadable("a record"));
+    Stored stored =
+        RecordChecksum.open(current, row)
+            .orElseThrow(() -> UnknownFormatException.unreadable("a record"));
+    Stored small = stored instanceof LargeRecord large ? large.state() : stored;
+    if (small instanceof StoredState state) {
+      requireDecodable(state.attachment());
+    }
     return new Converted(
         row, Optional.of(stored).filter(Stored::isInKeyIndex).map(Stored::indexedUntil));
   }
@@ -107,7 +115,7 @@ final class Format1Rows {
               it.contentType(),
               it.fence(),
               Optional.empty(),
-              it.attachment());
+              requireDecodable(it.attachment()));
       case Format1.Head it ->
           new LedgerHead(
               it.index(),
@@ -179,6 +187,11 @@ final class Format1Rows {
     return Bytes.of(items.encode(item));
   }
 
+  private Optional<Attachment> requireDecodable(Optional<Attachment> ofEntity) {
+    ofEntity.ifPresent(attachment -> requireDecodable(attachment.data()));
+    return ofEntity;
+  }
+
   /** Earlier builds have the same label, and some differ from format 1 only in such items. */
   private Bytes requireDecodable(Bytes item) {
     try {
@@ -187,7 +200,7 @@ final class Format1Rows {
       }
       return item;
     } catch (MalformedMessageException otherFormat) {
-      throw UnknownFormatException.unreadable("an item of a queue, lease or other feature");
+      throw UnknownFormatException.unreadable("the data of a queue, entity or other feature");
     }
   }
 }
