@@ -28,8 +28,10 @@ class Build(NamedTuple):
 
     def run(self, ring: Ring, *arguments: str | Path, node: int = 0) -> None:
         """Runs a command of this version against a node of a ring."""
-        address = f'--node=127.0.0.1:{ring.nodes[node].http_port}'
-        run_logged([self.command, *arguments, address, f'--token={ring.token}'], ring.work / f'{arguments[0]}.log')
+        target = ring.nodes[node]
+        # The node's own token is valid even while a restore keeps the ring's tokens unavailable.
+        options = [f'--node=127.0.0.1:{target.http_port}', f'--token-file={target.data / "admin-token"}']
+        run_logged([self.command, *arguments, *options], ring.work / f'{arguments[0]}.log')
 
 
 def run_logged(command: list[str | Path], log: Path) -> None:

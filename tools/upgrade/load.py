@@ -90,7 +90,7 @@ class Load:
                 subscribed = json.loads(event['data'])
             elif event.get('event') == 'message':
                 deliveries.append(event['data'])
-                self.ring.send('POST', acknowledgement(subscribed, event['id']), node=node, expect=(204, 404))
+                self.ring.send('POST', acknowledgement(subscribed, event['id']), node=node, expect=(200, 204, 404))
 
     def await_clients(self, condition, what):
         def holds():

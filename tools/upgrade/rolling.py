@@ -27,7 +27,7 @@ def upgrade_node_by_node(old: Build, new: Build, work: Path) -> None:
                 node.launch(new)
                 ring.await_whole()
                 report(f'{node.name} is upgraded: {load.await_progress()}')
-                stored.verify()
+                stored.verify(new)
                 if node is not ring.nodes[-1]:
                     # The second node is still old at the first backup, and new at the second.
                     file = ring.work / f'after-{node.name}.backup'
@@ -43,7 +43,7 @@ def upgrade_node_by_node(old: Build, new: Build, work: Path) -> None:
             node.launch(new)
         ring.await_whole()
         load.verify()
-        stored.verify()
+        stored.verify(new)
         stored.resume(new)
         check_logs(ring)
     for file, writes in backups.items():
@@ -54,7 +54,7 @@ def upgrade_node_by_node(old: Build, new: Build, work: Path) -> None:
             for number in writes:
                 check_equal(target.call('GET', f'/v1/kv/load/{number}').text, number, f'the restored load/{number}')
             restored = stored.restored_in(target)
-            restored.verify()
+            restored.verify(new)
             restored.resume(new)
             check_logs(target)
     report(f'the rolling upgrade passed: nothing was lost of {load.summary()}')

@@ -53,7 +53,7 @@ class Kind:
     def create(self, build: Build) -> None:
         raise NotImplementedError
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         """Checks the data without consuming it."""
         raise NotImplementedError
 
@@ -78,7 +78,7 @@ class Records(Kind):
         call('PUT', f'{kv}/fenced', 'guarded', {'Kringle-Fence': '42'})
         self.saved['counter'] = call('POST', f'/v1/counters/{self.name}/counter?by=7').json()['value']
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         call, kv = self.call, f'/v1/kv/{self.name}'
         for key, value in self.VALUES.items():
             record = call('GET', f'{kv}/record/{key}')
@@ -118,7 +118,7 @@ class Expiry(Kind):
         call('PUT', f'{kv}/expired?ttl=2s', 'expired')
         self.await_expired('expired')
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         for key in ('initial', 'added'):
             ttl = self.get(f'/v1/expiry/{self.name}/ttl/{key}').get('ttlMillis', 0)
             check_remaining(ttl, CENTURY_DAYS, f'the {key} time to live')
@@ -163,7 +163,7 @@ class Transaction(Kind):
         self.transact([*({'put': f'{self.name}/balance/{key}', 'value': value} for key, value in self.BALANCES.items()),
                        {'delete': f'{self.name}/balance/draft'}])
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         results = self.transact([{'get': f'{self.name}/balance/{key}'} for key in (*self.BALANCES, 'draft')])
         check_equal([result.get('value') for result in results], [*self.BALANCES.values(), None], 'the balances')
 
@@ -216,7 +216,7 @@ class Messages(TopicKind):
         for number in (2, 3):
             self.publish(topic, number, self.MESSAGES[number])
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         topic = f'{self.name}-messages'
         check_equal(self.publish(topic, 1, self.MESSAGES[1]), 1, 'the number of a repeated message')
         status = self.status(topic)
@@ -261,9 +261,35 @@ class Consumers(TopicKind):
     def positions(self, kind: str) -> list[tuple[str, int, int]]:
         return [(each['name'], each['offset'], each['lag']) for each in self.status(f'{self.name}-{kind}')[f'{kind}s']]
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         for kind in self.CONSUMERS:
-            check_equal(self.positions(kind), [('idle', 5, 5)], f'the name, offset and lag of the {kind} consumer')
+            topic = f'{self.name}-{kind}'
+            if build.keeps_backlogs:
+                self.await_hold(topic)
+            lag = max(10, self.status(topic)['lastSequence']) - 5
+            check_equal(self.positions(kind), [('idle', 5, lag)], f'the name, offset and lag of the {kind} consumer')
+
+    def await_hold(self, topic: str) -> None:
+        """Publishes until a tiny quota is full, which shows that the topic keeps a backlog.
+
+        A consumer from format 1 must get its hold unasked. Reading the topic's status would place it, so this is first.
+        """
+        number = 11
+
+        def is_backlog_full() -> bool:
+            nonlocal number
+            try:
+                self.ring.send('POST', f'/v1/topics/{topic}', str(number), {'Idempotency-Key': str(number)})
+            except Unavailable as problem:
+                if 'backlog' not in str(problem):
+                    raise
+                return True
+            number += 1
+            return False
+
+        self.call('PUT', f'/v1/topics/{topic}/retention?backlog-bytes=1')
+        await_true(is_backlog_full, f'{topic} to keep the messages of its idle consumer')
+        self.call('PUT', f'/v1/topics/{topic}/retention')
 
     def resume(self, build: Build) -> None:
         for kind in self.CONSUMERS:
@@ -274,23 +300,8 @@ class Consumers(TopicKind):
 
     def outgrow_retention(self, topic: str) -> int:
         """Leaves the backlog as the only reason to keep messages, and returns the number of the last."""
-        last = 10
-
-        def is_backlog_full() -> bool:
-            nonlocal last
-            try:
-                last = self.ring.send('POST', f'/v1/topics/{topic}', str(last + 1),
-                                      {'Idempotency-Key': str(last + 1)}).json()['sequence']
-            except Unavailable as problem:
-                if 'backlog' not in str(problem).partition(': ')[2]:
-                    raise
-                return True
-            return False
-
-        # A consumer from format 1 gets its hold soon after the start. The status does not show holds, but a quota does.
-        self.call('PUT', f'/v1/topics/{topic}/retention?backlog-bytes=1')
-        await_true(is_backlog_full, f'{topic} to keep the backlog of its idle consumer')
         self.call('PUT', f'/v1/topics/{topic}/retention?items=2')
+        last = self.status(topic)['lastSequence']
         for number in range(last + 1, last + 11):
             last = self.publish(topic, number, str(number))
         await_true(lambda: self.status(topic)['firstSequence'] > 1, f'{topic} to remove acknowledged messages')
@@ -312,7 +323,7 @@ class DeadLetter(TopicKind):
     def letters(self) -> list[Json]:
         return self.get(f'/v1/topics/{self.name}-poison/groups/picky/dead-letters')['messages']
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         check_equal([(letter['value'], letter['failure']['sequence'], letter['failure']['attempts'])
                      for letter in self.letters()], [('poison', 1, 1)], 'the dead letters')
 
@@ -337,7 +348,7 @@ class Tasks(Kind):
         for body, options in self.WAITING.items():
             self.saved[body] = self.enqueue(body, options)
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         for body, options in self.WAITING.items():
             task = self.task(body)
             check_equal((task['state'], text_of(task['body'])), ('waiting', body), f'the task {body}')
@@ -378,7 +389,7 @@ class Schedules(Kind):
         self.call('PUT', f'/v1/queues/{self.name}-ticks/schedules/tick?every=1s&overlaps', 'tick')
         self.call('PUT', f'/v1/queues/{self.name}-ticks/schedules/yearly?cron=30+9+1+1+*&zone=Asia/Tokyo', 'yearly')
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         path = f'/v1/queues/{self.name}-ticks/schedules'
         times = self.get(f'{path}/yearly')['times']
         check('30 9 1 1 *' in times and 'Asia/Tokyo' in times, f'the times of the yearly schedule are now {times}')
@@ -395,7 +406,7 @@ class Leases(Kind):
     def paths(self) -> dict[str, str]:
         return {'lock': f'/v1/leases/{self.name}-lock', 'pool': f'/v1/pools/{self.name}-pool'}
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         for name, path in self.paths().items():
             renew = f'/v1/leases/{self.name}-{name}/{self.saved[name]}/renew'
             if self.is_restored:
@@ -422,7 +433,7 @@ class Entity(Kind):
             self.ask(5, 'first')
             self.ask(2, 'second')
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         [timer] = self.get(f'/v1/entities/{self.name}-account/ann')['timers']
         check_equal((timer['name'], timer['command']['value']), ('interest', '100'), 'the timer')
         check_remaining(timer['remainingMillis'], DECADE_DAYS, 'a timer')
@@ -453,7 +464,7 @@ class ServiceCall(Kind):
     def create(self, build: Build) -> None:
         self.charge('order-1', 'the first response')
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         check_equal(self.charge('order-1', 'a second response'), 'the first response', 'a repeated call')
 
     def resume(self, build: Build) -> None:
@@ -478,7 +489,7 @@ class Saga(Kind):
     def create(self, build: Build) -> None:
         self.run(build, 'begin')
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         check_equal(self.get(f'/v1/sagas/{self.name}-trip/1')['state'], 'running', 'the state of the saga')
 
     def resume(self, build: Build) -> None:
@@ -501,7 +512,7 @@ class Tokens(Kind):
             self.saved[name] = created['token']
         self.call('DELETE', f'/v1/tokens/{created["id"]}', expect=(204, 404))
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         self.call('GET', f'/v1/kv/{self.name}/public/notice', token=self.saved['reader'])
         self.call('GET', f'/v1/kv/{self.name}/counter', token=self.saved['reader'], expect=(403,))
         self.call('GET', f'/v1/kv/{self.name}/public/notice', token=self.saved['revoked'], expect=(401,))
@@ -515,7 +526,7 @@ class Blobs(Kind):
         for name, content in self.CONTENTS.items():
             self.call('POST', f'/v1/blobs?name={self.name}-{name}', content, expect=(201,))
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         for name, content in self.CONTENTS.items():
             check(self.call('GET', f'/v1/blobs/{self.name}-{name}').text == content, f'the {name} blob has changed')
 
@@ -524,7 +535,7 @@ class Cache(Kind):
     def create(self, build: Build) -> None:
         self.call('PUT', f'/v1/caches/{self.name}-prices/apple?ttl={DECADE_DAYS}d&max-bytes=1000000', '5')
 
-    def verify(self) -> None:
+    def verify(self, build: Build) -> None:
         check_equal(self.call('GET', f'/v1/caches/{self.name}-prices/apple').text, '5', 'the cached value')
         caches = self.get(f'/v1/caches?prefix={self.name}-')['caches']
         check_equal([(cache['name'], cache['entries']) for cache in caches], [(f'{self.name}-prices', 1)],
@@ -559,8 +570,8 @@ class StoredData:
     def create(self, build: Build) -> None:
         self.for_each_kind(lambda kind: kind.create(build))
 
-    def verify(self) -> None:
-        self.for_each_kind(lambda kind: kind.verify())
+    def verify(self, build: Build) -> None:
+        self.for_each_kind(lambda kind: kind.verify(build))
 
     def resume(self, build: Build) -> None:
         self.for_each_kind(lambda kind: kind.resume(build))

@@ -53,7 +53,11 @@ class Stream:
         self.ring.send('POST', acknowledgement(self.first, event['id']), node=self.node, expect=(200, 204, 404))
 
     def answer(self, event: dict[str, str], query: str, body: str) -> None:
-        self.ring.send('POST', f'{self.first["answers"]}/{event["id"]}{query}', body, node=self.node, expect=(204, 404))
+        self.ring.call('POST', f'{self.first["answers"]}/{event["id"]}{query}', body, node=self.node, expect=(204, 404))
+
+    def end(self) -> None:
+        """After a plain disconnect, the node might still send work here, and count that as a crash of its handler."""
+        self.ring.call('DELETE', self.first['answers'], node=self.node, expect=(204, 404))
 
 
 @contextlib.contextmanager
@@ -67,8 +71,8 @@ def serving(ring: Ring, path: str, handle: Callable[[Json], tuple[str, str]]) ->
             for event in stream:
                 if event.get('event') in ('task', 'request', 'command'):
                     stream.answer(event, *handle(json.loads(event['data'])))
-                elif stop.is_set():
-                    return
+                elif stop.is_set() and stream.first:
+                    stream.end()
 
     def repeat() -> None:
         try:

@@ -12,22 +12,31 @@ from stored import StoredData
 IDS = ('10', '50', '90', 'd0', '70')
 
 
-def arcs_of(ring: Ring, node: Node) -> set[tuple[str, str]]:
-    return {(arc['from'], arc['to']) for arc in ring.call('GET', '/v1/ring/nodes').json()['arcs']
-            if any(member['endpoint'] == node.address for member in arc['members'])}
+def count_splits(ring: Ring) -> int:
+    """Reads the logs, because a listing of the arcs waits for the stopped node, and would show a split too late."""
+    return sum(node.log.read_text().count(' - arc-split ') for node in ring.nodes)
 
 
-def join_and_split(ring: Ring, old: Build, missed_arcs: set[tuple[str, str]]) -> None:
-    """Adds the last node, and waits until it has a part of an arc that a stopped node still holds in one piece."""
+def is_replica(ring: Ring, node: Node) -> bool:
+    arcs = ring.call('GET', '/v1/ring/nodes').json()['arcs']
+    return not arcs or any(member['endpoint'] == node.address for arc in arcs for member in arc['members'])
+
+
+def join_and_split(ring: Ring, old: Build) -> None:
+    splits = count_splits(ring)
     joiner = ring.add_node()
     joiner.options += [f'--seeds={ring.seeds}', f'--id={IDS[-1]:0<40}']
     joiner.launch(old)
-    await_true(lambda: any(start < new_start < end for new_start, _ in arcs_of(ring, joiner)
-                           for start, end in missed_arcs), f'{joiner.name} to split an arc')
+    await_true(lambda: count_splits(ring) > splits, f'{joiner.name} to split an arc')
 
 
-def upgrade_whole_ring(old: Build, new: Build, work: Path) -> None:
-    with Ring(work / 'whole-ring', size=len(IDS) - 1) as ring:
+def upgrade_whole_ring(old: Build, new: Build, work: Path, is_replaced: bool) -> None:
+    """One node stops early, and misses a split.
+
+    The ring stops right after that split, so that the node must apply it from a migrated log. If is_replaced, the ring
+    first gives the node's places to others, so that the node must discard its migrated replicas.
+    """
+    with Ring(work / ('whole-ring-replaced' if is_replaced else 'whole-ring'), size=len(IDS) - 1) as ring:
         report('upgrade of the whole ring: starting four old nodes')
         for node, digits in zip(ring.nodes, IDS, strict=False):
             node.options.append(f'--id={digits:0<40}')
@@ -38,12 +47,13 @@ def upgrade_whole_ring(old: Build, new: Build, work: Path) -> None:
         sets[0].create(old)
         with Load(ring) as load:
             report(f'old ring: {load.await_progress()}')
-            missed_arcs = arcs_of(ring, lagging)
             lagging.stop()
             # The lagging node must get these from the migrated logs or snapshots of the others.
             sets[1].create(old)
-            join_and_split(ring, old, missed_arcs)
-            report(f'{lagging.name} has missed data of every kind, and a split: {load.await_progress()}')
+            report(f'{lagging.name} has missed data of every kind: {load.await_progress()}')
+            join_and_split(ring, old)
+            if is_replaced:
+                await_true(lambda: not is_replica(ring, lagging), f'{lagging.name} to be replaced')
             killed, stopped = (ring.nodes[0], ring.nodes[4]), ring.nodes[2:4]
             for node in stopped:
                 node.process.terminate()
@@ -51,7 +61,7 @@ def upgrade_whole_ring(old: Build, new: Build, work: Path) -> None:
                 node.kill()
             for node in stopped:
                 node.await_stopped()
-            report('two nodes are killed, and two more stopped; starting all five with the new version')
+            report('after a split, two nodes are killed and two stopped; starting all five with the new version')
             for node in ring.nodes:
                 node.launch(new)
             ring.await_whole()
@@ -59,14 +69,14 @@ def upgrade_whole_ring(old: Build, new: Build, work: Path) -> None:
             load.finish()
         load.verify()
         for data in sets:
-            data.verify()
+            data.verify(new)
         # Reads go to leaders, so other replicas show what they hold only when they take over.
         for node in (ring.nodes[0], ring.nodes[2]):
             report(f'checking again without {node.name}')
             node.stop()
             load.verify()
             for data in sets:
-                data.verify()
+                data.verify(new)
             node.launch(new)
             ring.await_whole()
         for data in sets:
