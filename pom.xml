@@ -925,10 +925,60 @@
           </execution>
         </executions>
       </plugin>
+
+      <!-- This project is built before its modules, so the script is in place before a test can fail. -->
+      <plugin>
+        <groupId>org.codehaus.gmavenplus</groupId>
+        <artifactId>gmavenplus-plugin</artifactId>
+        <version>5.1.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>verdict</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>execute</goal>
+            </goals>
+            <configuration>
+              <includeClasspath>PLUGIN_ONLY</includeClasspath>
+              <scripts>
+                <script>${project.basedir}/.mvn/verdict.groovy</script>
+              </scripts>
+            </configuration>
+          </execution>
+        </executions>
+        <dependencies>
+          <dependency>
+            <groupId>org.apache.groovy</groupId>
+            <artifactId>groovy</artifactId>
+            <version>6.0.2</version>
+          </dependency>
+        </dependencies>
+      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <!-- A module that has only dependencies or tests. Maven warns of an empty jar, and of a missing folder of classes. -->
+    <profile>
+      <id>no-classes</id>
+      <activation>
+        <file>
+          <missing>${project.basedir}/src/main</missing>
+        </file>
+      </activation>
+      <build>
+        <resources>
+          <resource>
+            <directory>${root.dir}</directory>
+            <includes>
+              <include>LICENSE</include>
+            </includes>
+            <targetPath>META-INF</targetPath>
+          </resource>
+        </resources>
+      </build>
+    </profile>
     <!-- The second tier: the tests of the tag integration, in addition to those without a tag. -->
     <profile>
       <id>integration</id>
