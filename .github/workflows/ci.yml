@@ -78,6 +78,7 @@ jobs:
           - deploy-check
           - deploy-test
           - upgrade-test
+          - old-programs
           - fault-test
           - clients-faults
           - power-fsync
@@ -92,7 +93,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # The upgrade test builds an earlier commit.
+          # The stages upgrade-test and old-programs use an earlier commit.
           fetch-depth: 0
 
       - uses: actions/setup-java@v5
@@ -101,8 +102,14 @@ jobs:
           java-version: 25
           cache: maven
 
+      - name: Install Node.js
+        if: matrix.stage == 'old-programs'
+        uses: actions/setup-node@v6
+        with:
+          node-version: 26
+
       - name: Install micromamba
-        if: matrix.stage == 'workflow' || matrix.stage == 'clients-faults' || startsWith(matrix.stage, 'deploy-')
+        if: contains(fromJSON('["workflow", "clients-faults", "old-programs"]'), matrix.stage) || startsWith(matrix.stage, 'deploy-')
         uses: mamba-org/setup-micromamba@v2
 
       - name: Run the stage
