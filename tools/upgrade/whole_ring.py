@@ -34,7 +34,7 @@ def upgrade_whole_ring(old: Build, new: Build, work: Path, is_replaced: bool) ->
     """One node stops early, and misses a split.
 
     The ring stops right after that split, so that the node must apply it from a migrated log. If is_replaced, the ring
-    first gives the node's places to others, so that the node must discard its migrated replicas.
+    first gives the node's places to others, so that the node must give up its migrated replicas.
     """
     with Ring(work / ('whole-ring-replaced' if is_replaced else 'whole-ring'), size=len(IDS) - 1) as ring:
         report('upgrade of the whole ring: starting four old nodes')
@@ -81,5 +81,5 @@ def upgrade_whole_ring(old: Build, new: Build, work: Path, is_replaced: bool) ->
             ring.await_whole()
         for data in sets:
             data.resume(new)
-        check_logs(ring)
+        check_logs(ring, lagging if is_replaced else None)
         report(f'the upgrade of the whole ring passed: nothing was lost of {load.summary()}')
