@@ -2,7 +2,6 @@ package io.kringle.samples;
 
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
-import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
 import io.kringle.Kringle;
 import io.kringle.bucket4j.KringleProxyManager;
@@ -17,12 +16,7 @@ public final class RateLimits {
   RateLimits(Kringle node) {
     this.node = node;
     buckets =
-        KringleProxyManager.builder(node, "limits")
-            .expirationAfterWrite(
-                ExpirationAfterWriteStrategy.basedOnTimeForRefillingBucketUpToMax(
-                    Duration.ofSeconds(10)))
-            .requestTimeout(Duration.ofSeconds(10))
-            .build();
+        KringleProxyManager.builder(node, "limits").requestTimeout(Duration.ofSeconds(10)).build();
     perMinute =
         BucketConfiguration.builder()
             .addLimit(limit -> limit.capacity(100).refillGreedy(100, Duration.ofMinutes(1)))

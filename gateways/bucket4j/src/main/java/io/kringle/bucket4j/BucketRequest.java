@@ -1,7 +1,6 @@
 package io.kringle.bucket4j;
 
 import io.github.bucket4j.distributed.remote.CommandResult;
-import io.github.bucket4j.distributed.remote.MutableBucketEntry;
 import io.github.bucket4j.distributed.remote.Request;
 import java.util.Optional;
 
@@ -23,7 +22,7 @@ final class BucketRequest<T> {
 
   /** Decodes a new copy of the state, because commands modify it, and verbose results keep it. */
   Evaluation evaluate(Optional<byte[]> state, long nowNanos) {
-    MutableBucketEntry entry = new MutableBucketEntry(state.orElse(null));
+    BucketEntry entry = new BucketEntry(state, request.getBackwardCompatibilityVersion());
     CommandResult<T> found = request.getCommand().execute(entry, nowNanos);
     return new Evaluation(
         entry.isStateModified()

@@ -1,6 +1,5 @@
 package io.kringle.bucket4j;
 
-import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.remote.MutableBucketEntry;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
@@ -35,7 +34,7 @@ final class BucketWriter {
 
   private final KringleMap<byte[]> records;
   private final LongSupplier timeNanos;
-  private final ExpirationAfterWriteStrategy expiration;
+  private final BucketExpiry expiration;
   private final long id = new SecureRandom().nextLong();
   private final AtomicLong attempts = new AtomicLong();
 
@@ -43,8 +42,7 @@ final class BucketWriter {
   private record Attempt(
       List<BucketRequest.Evaluation> results, List<Receipt> found, Receipt receipt) {}
 
-  BucketWriter(
-      KringleMap<byte[]> records, LongSupplier timeNanos, ExpirationAfterWriteStrategy expiration) {
+  BucketWriter(KringleMap<byte[]> records, LongSupplier timeNanos, BucketExpiry expiration) {
     this.records = records;
     this.timeNanos = timeNanos;
     this.expiration = expiration;
@@ -131,8 +129,7 @@ final class BucketWriter {
         return Update.none();
       }
       Update<byte[]> write = Update.set(bucket.encodeNext(changed.get(), receipt));
-      long millis =
-          expiration.calculateTimeToLiveMillis(new MutableBucketEntry(changed.get()).get(), now);
+      long millis = expiration.millis(new MutableBucketEntry(changed.get()).get(), now);
       return millis < 0 || millis > MAX_TTL_MILLIS
           ? write.withoutExpiry()
           : write.withTimeToLive(Duration.ofMillis(Math.max(1, millis)));

@@ -2,7 +2,6 @@ package io.kringle.bucket4j;
 
 import io.github.bucket4j.BucketExceptions;
 import io.github.bucket4j.TimeMeter;
-import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.proxy.AbstractProxyManager;
 import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
 import io.github.bucket4j.distributed.proxy.ClientSideConfig;
@@ -72,8 +71,12 @@ public final class KringleProxyManager extends AbstractProxyManager<String> {
   }
 
   /**
-   * Returns a builder. By default, buckets never expire, refill by the node's {@linkplain
-   * KringleClock#now time of day}, and requests have only the timeouts of the store.
+   * Returns a builder. By default, buckets refill by the node's {@linkplain KringleClock#now time
+   * of day}, and requests have only the timeouts of the store.
+   *
+   * <p>Without {@code expirationAfterWrite}, a bucket expires a minute after it is full again, or a
+   * day after if it starts with fewer tokens than its capacity. It stays if it has or starts with
+   * more than its capacity, or {@code replaceConfiguration} has changed its limits.
    *
    * @param node a member or a client
    * @param name the {@linkplain io.kringle.KringleStore#map(String, Class) map} that holds the
@@ -102,7 +105,8 @@ public final class KringleProxyManager extends AbstractProxyManager<String> {
                 time,
                 config
                     .getExpirationAfterWriteStrategy()
-                    .orElseGet(ExpirationAfterWriteStrategy::none)));
+                    .<BucketExpiry>map(strategy -> strategy::calculateTimeToLiveMillis)
+                    .orElse(BucketExpiry::whenFull)));
   }
 
   @Override

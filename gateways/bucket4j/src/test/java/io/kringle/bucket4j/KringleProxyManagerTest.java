@@ -75,7 +75,6 @@ final class KringleProxyManagerTest {
       assertThat(bucket.tryConsume(2)).isTrue();
       assertThat(bucket.tryConsume(1)).isFalse();
       assertThat(record(ring).version()).isOne();
-      assertThat(record(ring).timeToLive()).isEmpty();
       ring.run(MINUTE);
       assertThat(bucket.tryConsume(1)).isTrue();
 
