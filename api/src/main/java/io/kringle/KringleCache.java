@@ -52,6 +52,12 @@ public interface KringleCache<T> {
   KringleFuture<Optional<T>> get(String key);
 
   /**
+   * Like {@link #get(String)}, for a caller that computes a missing value itself and cannot pass a
+   * loader. Unlike {@link #put}, {@link CacheLookup.Miss#fill} never undoes an invalidation.
+   */
+  KringleFuture<CacheLookup<T>> lookUp(String key);
+
+  /**
    * Returns the cached value, or loads and stores it. Of all callers in the ring that miss
    * together, one runs its loader, and the others wait for its value. This uses the leases of
    * memcache (Nishtala et al., NSDI 2013).

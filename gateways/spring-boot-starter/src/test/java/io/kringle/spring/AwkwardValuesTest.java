@@ -57,7 +57,7 @@ final class AwkwardValuesTest {
           "(Jackson|Kringle)Codec.encode|ServiceException.received",
           // They only hold a value.
           "(DurableEntity|EntityEffect|EntityType|Message|Output|Timer).new|Update.map",
-          "(Entry|KeyResult|MapPage|UpdateResult).new",
+          "(Entry|Hit|KeyResult|MapPage|UpdateResult).new",
           // They only receive values.
           "KringleMap.(forEach|watch|watchPrefix)|Handler.handle",
           "SagaContext.findResult|SagaDefinition.compensate",

@@ -1,5 +1,6 @@
 package io.kringle.spring;
 
+import io.kringle.CacheLookup;
 import io.kringle.CallOptions;
 import io.kringle.DurableEntity;
 import io.kringle.EntityRef;
@@ -36,6 +37,7 @@ enum TypedPath {
   TRANSACTION_UPDATE("TransactionalMap.update"),
   CACHE_PUT("KringleCaches.cache", "KringleCache.put"),
   CACHE_PUT_IF_ABSENT("KringleCache.putIfAbsent"),
+  CACHE_FILL("Miss.fill"),
   CACHE_LOAD("KringleCache.get"),
   CACHE_LOAD_ASYNC("KringleCache.getAsync"),
   ENTITY_INITIAL_STATE("DurableEntity.of", "KringleEntities.register", "KringleEntities.of"),
@@ -127,6 +129,8 @@ enum TypedPath {
             node.store().transact(tx -> tx.map(map()).update(KEY, old -> Update.set(value)));
         case CACHE_PUT -> cache().put(KEY, value);
         case CACHE_PUT_IF_ABSENT -> cache().putIfAbsent(KEY, value);
+        case CACHE_FILL ->
+            cache().lookUp(KEY).thenCompose(miss -> ((CacheLookup.Miss<T>) miss).fill(value));
         case CACHE_LOAD -> cache().get(KEY, key -> value);
         case CACHE_LOAD_ASYNC ->
             cache().getAsync(KEY, key -> CompletableFuture.completedFuture(value));

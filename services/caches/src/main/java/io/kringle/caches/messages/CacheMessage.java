@@ -8,6 +8,7 @@ import io.kringle.common.Ranges;
 import io.kringle.replication.service.ChargedRequest;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.timing.NamedRequest;
+import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import java.util.List;
 import java.util.Optional;
@@ -55,8 +56,14 @@ public sealed interface CacheMessage extends Message {
   /** Reads an entry. If it has the stamp that the sender knows, its bytes are left out. */
   record Get(CacheKey key, long knownStamp) implements CacheMessage, Keyed, LeaderRequest<Lookup> {}
 
-  /** The response to a get. The value is empty if the key is missing or has expired. */
-  record Lookup(Optional<Value> value) implements CacheMessage {}
+  /**
+   * The response to a get.
+   *
+   * @param value empty if the key is missing or has expired
+   * @param version the version of the key, for a {@link Put}; 0 if the leader keeps no versions
+   */
+  record Lookup(Optional<Value> value, @Added(omitZero = true) long version)
+      implements CacheMessage {}
 
   /**
    * Waits for the value of a key, or for the lease that permits its load.
@@ -83,8 +90,17 @@ public sealed interface CacheMessage extends Message {
     }
   }
 
-  /** Stores a value and ends the lease of its key. */
-  record Put(CacheKey key, Bytes value, Retention retention, boolean ifAbsent)
+  /**
+   * Stores a value and ends the lease of its key.
+   *
+   * @param ifVersion the version that the key must still have; 0 for any
+   */
+  record Put(
+      CacheKey key,
+      Bytes value,
+      Retention retention,
+      boolean ifAbsent,
+      @Added(omitZero = true) long ifVersion)
       implements CacheMessage, Keyed, LeaderRequest<Written>, ChargedRequest {
     public Put {
       Ranges.atMost("the size of value", KringleCaches.MAX_VALUE_BYTES, value.size());
@@ -99,7 +115,7 @@ public sealed interface CacheMessage extends Message {
   /** The result of a write. */
   enum Outcome {
     STORED,
-    /** The lease has ended, or a conditional put has found a value. */
+    /** The lease has ended, or a conditional put has found a value or another version. */
     CONFLICT,
     /** The value exceeds its arc's share of the cache's maximum size. */
     ABOVE_MAXIMUM,

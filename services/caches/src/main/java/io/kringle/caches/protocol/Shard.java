@@ -44,6 +44,7 @@ final class Shard implements ServiceState {
   final References references = new References();
   private final CacheServer server;
   private final LoadLeases leases;
+  private final KeyVersions versions;
   private final ItemLoader sweepLoader;
   private boolean isSweeping;
 
@@ -54,6 +55,7 @@ final class Shard implements ServiceState {
     this.context = context;
     this.server = server;
     leases = new LoadLeases(context);
+    versions = new KeyVersions(context);
     sweepLoader = context.newLoader();
     server.regroup(context.term());
   }
@@ -139,7 +141,8 @@ final class Shard implements ServiceState {
             value.map(found ->
                 found.stamp() == get.knownStamp()
                     ? new Value(found.stamp(), found.remainingMillis(), Bytes.EMPTY)
-                    : found)));
+                    : found),
+            versions.of(get.key())));
   }
 
   void acquire(CacheMessage.Acquire acquire, OpenRequest<Acquired> open) {
@@ -192,13 +195,19 @@ final class Shard implements ServiceState {
 
   Result<Written> put(CacheMessage.Put put) {
     String key = CacheLayout.itemOf(put.key());
-    if (put.ifAbsent() && read(key).isPresent()) {
+    boolean isLoad = put.ifVersion() != 0;
+    if ((isLoad && put.ifVersion() != versions.of(put.key()))
+        || (put.ifAbsent() && read(key).isPresent())) {
       return Result.ok(new Written(Outcome.CONFLICT));
     }
     long stamp = context.random().nextLong() | 1;
     Result<Written> result = write(put.key(), stamp, put.value(), put.retention());
     if (result.isOk()) {
       leases.end(key);
+    }
+    // A loaded value says that the source was read, not that it has changed.
+    if (!isLoad) {
+      versions.advance(put.key());
     }
     return result;
   }
@@ -237,6 +246,7 @@ final class Shard implements ServiceState {
         batch.propose(new Applied(entry.filter(found -> !isExpired(found)).isPresent()));
     if (isAny) {
       leases.end(key);
+      versions.advance(invalidate.key());
     }
     return result;
   }
@@ -245,6 +255,7 @@ final class Shard implements ServiceState {
     String prefix = CacheLayout.entriesOf(clear.cache());
     if (clear.after().isEmpty()) {
       leases.endAll(prefix);
+      versions.advanceAll(clear.cache());
     }
     return removePage(prefix, clear.after(), entry -> true);
   }
@@ -340,7 +351,7 @@ final class Shard implements ServiceState {
 
   @Override
   public long heapBytes() {
-    return leases.heapBytes();
+    return leases.heapBytes() + versions.heapBytes();
   }
 
   @Override

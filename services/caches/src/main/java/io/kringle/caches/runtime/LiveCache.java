@@ -1,5 +1,6 @@
 package io.kringle.caches.runtime;
 
+import io.kringle.CacheLookup;
 import io.kringle.CacheOptions;
 import io.kringle.CacheStats;
 import io.kringle.KringleCache;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -119,7 +121,31 @@ final class LiveCache<T> implements KringleCache<T> {
     return copy != null ? copy.optional() : withKey(key, this::read);
   }
 
+  @Override
+  public KringleFuture<CacheLookup<T>> lookUp(String text) {
+    NearValues.Copy<T> copy = nearHit(text);
+    return copy != null
+        ? copy.lookup()
+        : withKey(text, key -> read(key, (value, version) -> lookupOf(text, value, version)));
+  }
+
+  private CacheLookup<T> lookupOf(String key, Optional<T> found, long version) {
+    if (found.isPresent()) {
+      return new CacheLookup.Hit<>(found.get());
+    }
+    return new CacheLookup.Miss<>() {
+      @Override
+      public KringleFuture<Boolean> fill(T value) {
+        return write(key, value, true, version);
+      }
+    };
+  }
+
   private KringleFuture<Optional<T>> read(CacheKey key) {
+    return read(key, (value, version) -> value);
+  }
+
+  private <R> KringleFuture<R> read(CacheKey key, BiFunction<Optional<T>, Long, R> toResult) {
     NearValues<T>.Refresh refresh = near == null ? null : near.refresh(key.key());
     CacheMessage.Get get = new CacheMessage.Get(key, refresh == null ? 0 : refresh.knownStamp());
     return decoded(
@@ -131,9 +157,10 @@ final class LiveCache<T> implements KringleCache<T> {
                   ? found.flatMap(each -> decode(key, each))
                   : refresh.complete(found, each -> decode(key, each));
           (value.isPresent() ? counters.remoteHits : counters.misses).increment();
+          R result = toResult.apply(value, lookup.version());
           return value.isEmpty() && found.isPresent()
-              ? discard(key, found.get()).onLoop().thenApply(done -> value)
-              : CompletableFuture.completedFuture(value);
+              ? discard(key, found.get()).onLoop().thenApply(done -> result)
+              : CompletableFuture.completedFuture(result);
         });
   }
 
@@ -195,15 +222,15 @@ final class LiveCache<T> implements KringleCache<T> {
 
   @Override
   public KringleFuture<Void> put(String key, T value) {
-    return write(key, value, false).onLoop().thenAccept(isStored -> {});
+    return write(key, value, false, 0).onLoop().thenAccept(isStored -> {});
   }
 
   @Override
   public KringleFuture<Boolean> putIfAbsent(String key, T value) {
-    return write(key, value, true);
+    return write(key, value, true, 0);
   }
 
-  private KringleFuture<Boolean> write(String text, T value, boolean ifAbsent) {
+  private KringleFuture<Boolean> write(String text, T value, boolean ifAbsent, long ifVersion) {
     Objects.requireNonNull(value, "the value is null");
     return withKey(
         text,
@@ -215,7 +242,7 @@ final class LiveCache<T> implements KringleCache<T> {
             counters.rejections.increment();
             return calls.failed(rejection.get());
           }
-          CacheMessage.Put put = new CacheMessage.Put(key, bytes, retention, ifAbsent);
+          CacheMessage.Put put = new CacheMessage.Put(key, bytes, retention, ifAbsent, ifVersion);
           return calls
               .<CacheMessage.Written>ask(
                   ApiOperation.of("cache_put", name, text),

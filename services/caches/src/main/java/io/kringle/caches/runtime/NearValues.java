@@ -2,6 +2,7 @@ package io.kringle.caches.runtime;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.kringle.CacheLookup;
 import io.kringle.CacheOptions;
 import io.kringle.KringleFuture;
 import io.kringle.caches.messages.CacheMessage.Value;
@@ -33,6 +34,7 @@ final class NearValues<T> {
       T value,
       KringleFuture<T> result,
       KringleFuture<Optional<T>> optional,
+      KringleFuture<CacheLookup<T>> lookup,
       long stamp,
       int bytes,
       long validUntil,
@@ -101,6 +103,7 @@ final class NearValues<T> {
               value.get(),
               calls.expose(CompletableFuture.completedFuture(value.get())),
               calls.expose(CompletableFuture.completedFuture(value)),
+              calls.expose(CompletableFuture.completedFuture(new CacheLookup.Hit<>(value.get()))),
               stored.stamp(),
               same.map(Copy::bytes).orElse(stored.bytes().size()),
               began + Math.min(maxStalenessNanos, lifetime),

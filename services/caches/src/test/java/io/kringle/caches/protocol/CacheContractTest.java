@@ -19,7 +19,8 @@ final class CacheContractTest extends ServiceContract<CacheMessage.Written> {
 
   @Override
   protected LeaderRequest<CacheMessage.Written> command(Peer sender) {
-    return new CacheMessage.Put(KEY, Bytes.utf8("5"), new CacheMessage.Retention(600_000, 0), true);
+    return new CacheMessage.Put(
+        KEY, Bytes.utf8("5"), new CacheMessage.Retention(600_000, 0), true, 0);
   }
 
   @Override
