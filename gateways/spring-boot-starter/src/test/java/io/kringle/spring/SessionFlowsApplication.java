@@ -70,6 +70,8 @@ class SessionFlowsApplication {
   /** The session of the last request for {@code /keep}. */
   static volatile HttpSession kept;
 
+  static volatile Runnable meanwhile = () -> {};
+
   record Signup(
       @Email String email,
       @Pattern(regexp = "[a-z]+") String name,
@@ -202,6 +204,18 @@ class SessionFlowsApplication {
     @ResponseBody
     String renew(HttpServletRequest request) {
       return "changed " + !request.getSession().getId().equals(request.changeSessionId());
+    }
+
+    @GetMapping({"/late/renew", "/late/cart"})
+    @ResponseBody
+    String changeLate(HttpServletRequest request, HttpSession session) {
+      meanwhile.run();
+      if (request.getRequestURI().endsWith("renew")) {
+        request.changeSessionId();
+      } else {
+        add(session);
+      }
+      return "changed";
     }
 
     @GetMapping({"/renew/large", "/renew/unserializable"})

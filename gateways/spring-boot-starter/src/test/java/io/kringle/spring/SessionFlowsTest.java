@@ -56,6 +56,7 @@ final class SessionFlowsTest {
         .initializers(context -> context.getBeanFactory().registerSingleton("node", NODE))
         .properties(
             "logging.level.root=error",
+            "spring.application.name=flows",
             "server.address=127.0.0.1",
             "server.port=0",
             "server.servlet.session.tracking-modes=cookie");
@@ -105,6 +106,20 @@ final class SessionFlowsTest {
     assertThat(site.responses)
         .map(response -> response.startsWith("500") ? "500" : response)
         .containsExactly("200 x", "500", "200 xx", "500", "200 xxx");
+  }
+
+  @Test
+  void aChangeThatANewIdHasOvertakenFailsAndLeavesTheCookieAlone() {
+    for (String path : List.of("/late/renew", "/late/cart")) {
+      Site site = new Site(shared);
+      Site.Browser browser = site.new Browser();
+      SessionFlowsApplication.meanwhile = () -> browser.get("/renew");
+      browser.get("/cart", path, "/cart");
+
+      assertThat(site.responses)
+          .map(response -> response.startsWith("500") ? "500" : response)
+          .containsExactly("200 x", "200 changed true", "500", "200 xx");
+    }
   }
 
   @Test

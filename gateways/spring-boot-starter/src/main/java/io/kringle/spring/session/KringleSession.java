@@ -93,6 +93,7 @@ public final class KringleSession implements Session {
    *
    * @throws KringleException if the store fails; the session may have ended only if the outcome of
    *     the write is unknown
+   * @throws IllegalStateException if the session has ended, or another copy has changed its id
    */
   @Override
   public String changeSessionId() {
@@ -229,7 +230,7 @@ public final class KringleSession implements Session {
     return locked(() -> {
       try {
         return writeChanges();
-      } catch (IllegalArgumentException invalid) {
+      } catch (IllegalArgumentException | IllegalStateException invalid) {
         discardAttributeChanges();
         throw invalid;
       } catch (KringleException failure) {
@@ -264,7 +265,14 @@ public final class KringleSession implements Session {
     if (creates) {
       records.create(id, changes.applyTo(state));
     } else if (isAccessChanged || isTimeoutChanged || !changed.isEmpty()) {
-      records.update(id, changes::applyTo);
+      boolean hasSameId = records.update(id, changes::applyTo);
+      if (!hasSameId && (isTimeoutChanged || !changed.isEmpty())) {
+        // Following the new id would allow session fixation.
+        isTimeoutChanged = false;
+        throw new IllegalStateException(
+            "the changes to the session were not saved, because another request has given it a new"
+                + " id; repeat the request");
+      }
     }
     // Spring saves a session several times in one request.
     changed.forEach((name, bytes) -> snapshots.compute(name, (same, old) -> bytes.orElse(null)));

@@ -39,8 +39,8 @@ public final class KringleSessionFilter extends SessionRepositoryFilter<KringleS
   public KringleSessionFilter(KringleSessionRepository sessions, HttpSessionIdResolver ids) {
     super(sessions);
     this.sessions = sessions;
-    this.ids = ids;
-    setHttpSessionIdResolver(ids);
+    this.ids = new NewIdsOnly(ids);
+    setHttpSessionIdResolver(this.ids);
     CustomizableThreadFactory threads = new CustomizableThreadFactory("kringle-sessions-");
     threads.setDaemon(true);
     timer = Executors.newSingleThreadScheduledExecutor(threads);

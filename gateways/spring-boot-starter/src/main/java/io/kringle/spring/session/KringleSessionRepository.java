@@ -65,8 +65,10 @@ public final class KringleSessionRepository
 
   /**
    * Atomically merges the changes since the last save into the stored session. Does nothing if the
-   * session has meanwhile expired, been deleted, or been given another id through another copy.
+   * session has meanwhile expired or been deleted.
    *
+   * @throws IllegalStateException if this copy has changed an attribute or the timeout, but another
+   *     copy has given the session a new id. This copy has then discarded its changes
    * @throws IllegalArgumentException if an attribute is not serializable or its class is not
    *     allowed
    * @throws KringleException of the kind {@code TOO_LARGE} if the session exceeds {@code

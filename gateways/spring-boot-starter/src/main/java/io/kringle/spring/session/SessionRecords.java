@@ -141,11 +141,17 @@ final class SessionRecords {
         () -> Optional.of(session));
   }
 
-  /** Applies a change to the latest state of a session, unless the session has ended. */
-  void update(String id, UnaryOperator<StoredSession> change) {
+  /**
+   * Applies a change to the latest state of a session, unless the session has ended.
+   *
+   * @return false if the session lives on under a new id, without the change
+   */
+  boolean update(String id, UnaryOperator<StoredSession> change) {
+    Written written = write(id, change);
     // Only the merged state tells the user and the timeout. If this fails, the next save repeats
     // it.
-    write(id, change)
+    written
+        .session()
         .filter(StoredSession::needsIndexing)
         .ifPresent(saved -> {
           Instant until = extendIndex(id, saved);
@@ -156,19 +162,23 @@ final class SessionRecords {
                       ? latest.withIndexedUntil(until)
                       : latest);
         });
+    return !written.hasNewId();
   }
 
-  private Optional<StoredSession> write(String id, UnaryOperator<StoredSession> change) {
-    AtomicReference<Optional<StoredSession>> last = new AtomicReference<>(Optional.empty());
+  /** The session is empty if it has ended, or has a new id. */
+  private record Written(Optional<StoredSession> session, boolean hasNewId) {}
+
+  private Written write(String id, UnaryOperator<StoredSession> change) {
+    AtomicReference<Written> last = new AtomicReference<>(new Written(Optional.empty(), false));
     awaitWrite(
         store.update(
             key(id),
             value -> {
               Optional<StoredSession> changed = live(value).map(change);
-              last.set(changed);
+              last.set(new Written(changed, successor(value).isPresent()));
               return changed.map(SessionRecords::set).orElseGet(Update::none);
             }),
-        last::get);
+        () -> Objects.requireNonNull(last.get()).session());
     return Objects.requireNonNull(last.get());
   }
 
@@ -180,11 +190,12 @@ final class SessionRecords {
   }
 
   /**
-   * Gives a session a fresh id, unless the session has ended. The copy is written first, and nobody
-   * knows its id until a pointer to it has replaced the old record. So the session never has two
-   * ids, and a concurrent deletion either prevents the move or follows the pointer.
+   * Gives a session a fresh id. The copy is written first, and nobody knows its id until a pointer
+   * to it has replaced the old record. So the session never has two ids, and a concurrent deletion
+   * either prevents the move or follows the pointer.
    *
    * @return the user of the moved session, for {@link #reindex}
+   * @throws IllegalStateException if the session has ended, or has a new id already
    */
   Optional<String> move(String id, String freshId) {
     byte[] pointer = (POINTER + hash(freshId)).getBytes(UTF_8);
@@ -202,8 +213,13 @@ final class SessionRecords {
               return Update.set(pointer).withTimeToLive(POINTER_LIFETIME);
             });
     Optional<StoredSession> moved = live(last);
-    if (moved.isEmpty() && isCopied.get()) {
-      delete(freshId);
+    if (moved.isEmpty()) {
+      if (isCopied.get()) {
+        delete(freshId);
+      }
+      throw new IllegalStateException(
+          "cannot change the id of the session, because it has ended or another request has given"
+              + " it a new id; repeat the request");
     }
     return principalOf(moved);
   }

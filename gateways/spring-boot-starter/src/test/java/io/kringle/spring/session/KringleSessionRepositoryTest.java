@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.kringle.Kringle;
 import io.kringle.KringleException;
@@ -288,7 +289,7 @@ final class KringleSessionRepositoryTest {
     session.setLastAccessedTime(Instant.now());
     sessions.save(session);
     assertThat(sessions.findById(session.getId())).isNull();
-    assertThat(sessions.findById(session.changeSessionId())).isNull();
+    assertThatIllegalStateException().isThrownBy(session::changeSessionId);
   }
 
   @Test
@@ -299,7 +300,7 @@ final class KringleSessionRepositoryTest {
 
     set(slow, "cart", new Cart(1));
     assertThat(records()).isEmpty();
-    slow.changeSessionId();
+    assertThatIllegalStateException().isThrownBy(slow::changeSessionId);
     set(slow, "cart", new Cart(2));
     assertThat(records()).isEmpty();
   }
@@ -313,8 +314,11 @@ final class KringleSessionRepositoryTest {
 
     String changed = victim.changeSessionId();
     set(victim, "role", "admin");
-    set(attacker, "planted", true);
-    attacker.changeSessionId();
+    assertThatIllegalStateException()
+        .isThrownBy(() -> set(attacker, "planted", true))
+        .withMessageContaining("new id");
+    assertThatIllegalStateException().isThrownBy(attacker::changeSessionId);
+    attacker.setLastAccessedTime(Instant.now());
     sessions.save(attacker);
 
     assertThat(sessions.findById(id)).isNull();
@@ -342,7 +346,9 @@ final class KringleSessionRepositoryTest {
   void deletingTheSessionsOfAUserEndsOneWhoseIdIsChanging() {
     for (int round = 0; round < 30; round++) {
       KringleSession other = find(loginAs("ada"));
-      var changed = CompletableFuture.supplyAsync(other::changeSessionId);
+      var changed =
+          CompletableFuture.supplyAsync(other::changeSessionId)
+              .handle((id, ended) -> other.getId());
 
       sessions.findByPrincipalName("ada").keySet().forEach(sessions::deleteById);
 
