@@ -19,8 +19,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.env.Environment;
 
 /**
  * Provides a {@link CacheManager} on the ring's caches, if the application enables caching and has
@@ -50,7 +50,7 @@ public final class KringleCacheAutoConfiguration {
       ObjectProvider<ObjectMapper> mapper,
       CachedMethods methods,
       ObjectProvider<MeterRegistry> meters,
-      Environment environment,
+      ApplicationContext context,
       BeanFactory beans) {
     return new KringleCacheManager(
         node.caches(),
@@ -59,7 +59,7 @@ public final class KringleCacheAutoConfiguration {
             .map(DefaultMapper::lossless)
             .orElseGet(DefaultMapper::create),
         properties.forApplication(
-            environment.getProperty("spring.application.name"),
+            () -> ApplicationName.of(context),
             AutoConfigurationPackages.has(beans)
                 ? AutoConfigurationPackages.get(beans)
                 : List.of()),

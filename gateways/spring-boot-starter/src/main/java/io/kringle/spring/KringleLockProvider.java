@@ -38,10 +38,21 @@ public final class KringleLockProvider implements ExtensibleLockProvider {
   private static final Duration MAX_EXPIRY = Duration.ofDays(36_500);
 
   private final Kringle node;
+  private final String keyPrefix;
 
-  /** Creates a provider that uses the store of the given node. */
+  /** Creates a provider whose lock names have no prefix, and so hold in the whole ring. */
   public KringleLockProvider(Kringle node) {
+    this(node, "");
+  }
+
+  /**
+   * Creates a provider that uses the store of the given node.
+   *
+   * @param prefix precedes the name of each lock; providers with one prefix share their locks
+   */
+  public KringleLockProvider(Kringle node, String prefix) {
     this.node = node;
+    keyPrefix = PREFIX + prefix;
   }
 
   @Override
@@ -106,8 +117,8 @@ public final class KringleLockProvider implements ExtensibleLockProvider {
     }
   }
 
-  private static String key(LockConfiguration lock) {
-    return PREFIX + lock.getName();
+  private String key(LockConfiguration lock) {
+    return keyPrefix + lock.getName();
   }
 
   /** Only durations leave this process, so the instances' clocks need not agree. */

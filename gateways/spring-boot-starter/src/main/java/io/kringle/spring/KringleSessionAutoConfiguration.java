@@ -78,9 +78,7 @@ public final class KringleSessionAutoConfiguration {
     return new KringleSessionRepository(
         node.store(),
         node.clock()::now,
-        properties.namespace().isEmpty()
-            ? environment.getProperty("spring.application.name", "application")
-            : properties.namespace(),
+        properties.namespace().isEmpty() ? ApplicationName.of(context) : properties.namespace(),
         DurationStyle.detectAndParse(timeout, ChronoUnit.SECONDS),
         packages,
         loader);

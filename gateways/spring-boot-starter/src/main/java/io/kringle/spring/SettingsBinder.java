@@ -38,7 +38,8 @@ final class SettingsBinder {
   private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("kringle");
 
   /** The starter's own properties, and its groups of properties, which are bound elsewhere. */
-  private static final List<String> OF_THE_STARTER = List.of("enabled", "cache", "session");
+  private static final List<String> OF_THE_STARTER =
+      List.of("enabled", "cache", "session", "shedlock");
 
   /** Other programs define names in these sources too, as Kubernetes does with KRINGLE_PORT. */
   private static final Set<String> SHARED_SOURCES =

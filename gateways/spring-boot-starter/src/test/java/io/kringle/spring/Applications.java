@@ -23,6 +23,7 @@ final class Applications {
         .web(WebApplicationType.NONE)
         .bannerMode(Banner.Mode.OFF)
         .registerShutdownHook(false)
-        .properties("logging.level.root=off", "kringle.store.timeout=1m");
+        .properties(
+            "logging.level.root=off", "spring.application.name=test", "kringle.store.timeout=1m");
   }
 }

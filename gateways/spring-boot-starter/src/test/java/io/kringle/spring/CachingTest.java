@@ -118,7 +118,7 @@ final class CachingTest {
   }
 
   private static KringleCache<byte[]> raw(String name) {
-    return node.caches().cache(name, byte[].class);
+    return node.caches().cache("test:" + name, byte[].class);
   }
 
   @Test

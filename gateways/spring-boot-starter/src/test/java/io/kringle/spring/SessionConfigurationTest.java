@@ -12,6 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.web.servlet.context.AnnotationConfigServletWebApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -25,6 +26,7 @@ import org.springframework.session.SessionRepository;
 final class SessionConfigurationTest {
   private static final Kringle NODE = Kringle.builder().set("store.timeout", "1m").startAndWait();
 
+  @SpringBootConfiguration
   @ImportAutoConfiguration(KringleSessionAutoConfiguration.class)
   static class Application {
     @Bean(destroyMethod = "")

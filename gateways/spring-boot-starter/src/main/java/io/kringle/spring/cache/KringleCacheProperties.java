@@ -6,6 +6,7 @@ import io.kringle.CacheOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -88,9 +89,9 @@ public record KringleCacheProperties(
   /**
    * Returns a copy that allows an application's packages, and whose prefix defaults to its name.
    *
-   * @param name null if the application has none
+   * @param name asked only if no prefix is set
    */
-  public KringleCacheProperties forApplication(@Nullable String name, List<String> packages) {
+  public KringleCacheProperties forApplication(Supplier<String> name, List<String> packages) {
     List<String> all = Stream.concat(allowedPackages.stream(), packages.stream()).toList();
     return new KringleCacheProperties(
         timeToLive,
@@ -101,7 +102,7 @@ public record KringleCacheProperties(
         caches,
         all,
         throwFailures,
-        prefix == null && name != null ? name + ":" : prefix,
+        prefix == null ? name.get() + ":" : prefix,
         transactionAware);
   }
 
