@@ -3,6 +3,7 @@ package io.kringle.spring;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
 import io.kringle.node.spi.json.DefaultMapper;
+import io.kringle.spring.cache.CacheInterceptorReplacer;
 import io.kringle.spring.cache.CachedMethods;
 import io.kringle.spring.cache.KringleCacheManager;
 import io.kringle.spring.cache.KringleCacheProperties;
@@ -41,6 +42,11 @@ public final class KringleCacheAutoConfiguration {
   @Bean
   static CachedMethods kringleCachedMethods() {
     return new CachedMethods();
+  }
+
+  @Bean
+  static CacheInterceptorReplacer kringleCacheInterceptorReplacer(BeanFactory beans) {
+    return new CacheInterceptorReplacer(beans);
   }
 
   @Bean

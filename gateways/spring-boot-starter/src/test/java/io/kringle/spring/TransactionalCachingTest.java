@@ -1,9 +1,11 @@
 package io.kringle.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.CacheStatus;
 import io.kringle.Kringle;
+import io.kringle.KringleException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -82,7 +84,7 @@ final class TransactionalCachingTest {
   }
 
   /** Runs Spring's callbacks around a transaction without a database. */
-  private static final class Transactions extends AbstractPlatformTransactionManager {
+  static final class Transactions extends AbstractPlatformTransactionManager {
     @Override
     protected Object doGetTransaction() {
       return new Object();
@@ -256,6 +258,26 @@ final class TransactionalCachingTest {
     stock.put("k", 10);
     commit(() -> stock.put("k", new Object[] {1}));
     assertThat(cached()).isNull();
+  }
+
+  @Test
+  void putIfAbsentOfAValueThatCannotBeCachedThrowsAlsoAfterAnEviction() {
+    commit(() -> {
+      stock.evict("k");
+      assertThatThrownBy(() -> stock.putIfAbsent("k", new Object[] {1}))
+          .isInstanceOf(KringleException.class);
+    });
+  }
+
+  @Test
+  void putIfAbsentHasOneWinnerInATransactionWithTooManyKeys() {
+    commit(() -> {
+      for (int key = 0; key < 20_000; key++) {
+        stock.evict(key);
+      }
+      assertThat(stock.putIfAbsent("k", 1)).isNull();
+      assertThat(stock.putIfAbsent("k", 2)).isNotNull();
+    });
   }
 
   @Test

@@ -74,12 +74,18 @@ final class Failures {
         : stage;
   }
 
-  /** Counts a failure that a call can do without, and logs or throws it. */
-  void tolerate(KringleException failure) {
+  /** Counts a failure, and returns it. */
+  KringleException counted(KringleException failure) {
     // The cache's statistics count these two, also for loads, which do not report them.
     if (failure.kind() != Kind.TOO_LARGE && failure.kind() != Kind.NO_SPACE) {
       count.increment();
     }
+    return failure;
+  }
+
+  /** Counts a failure that a call can do without, and logs or throws it. */
+  void tolerate(KringleException failure) {
+    counted(failure);
     if (throwsFailures) {
       throw failure;
     }

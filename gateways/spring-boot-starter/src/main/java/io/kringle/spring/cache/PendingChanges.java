@@ -1,7 +1,9 @@
 package io.kringle.spring.cache;
 
+import io.kringle.CacheLookup.Miss;
 import io.kringle.KringleException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +28,9 @@ final class PendingChanges implements TransactionSynchronization {
 
   /** An empty value evicts. Applied after the commit, and after the clearing. */
   private final Map<String, Optional<Cached>> changes = new LinkedHashMap<>();
+
+  /** The misses for which values of {@link #changes} were loaded. Invariant: has no other keys. */
+  private final Map<String, Miss<Cached>> misses = new HashMap<>();
 
   /** The keys whose shared entries may hold uncommitted data. */
   private final Set<String> loaded = new HashSet<>();
@@ -77,7 +82,16 @@ final class PendingChanges implements TransactionSynchronization {
 
   /** Returns whether the transaction has changed the key, and so must not use the shared entry. */
   boolean covers(Object key) {
-    return clears || changes.containsKey(CacheKeys.of(key));
+    return coversText(CacheKeys.of(key));
+  }
+
+  private boolean coversText(String text) {
+    return clears || changes.containsKey(text);
+  }
+
+  /** Returns whether the transaction keeps no more values, and is going to clear the cache. */
+  boolean hasOverflowed() {
+    return hasOverflowed;
   }
 
   @Nullable Cached valueOf(Object key) {
@@ -95,12 +109,23 @@ final class PendingChanges implements TransactionSynchronization {
   void add(String text, Optional<Cached> value) {
     if (!hasOverflowed) {
       changes.put(text, value);
+      misses.remove(text);
+      limit();
+    }
+  }
+
+  /** Adds a loaded value, unless the transaction has changed the key during the load. */
+  void fill(String text, Miss<Cached> miss, Cached copy) {
+    if (!coversText(text)) {
+      changes.put(text, Optional.of(copy));
+      misses.put(text, miss);
       limit();
     }
   }
 
   void clear() {
     changes.clear();
+    misses.clear();
     clears = true;
   }
 
@@ -124,6 +149,8 @@ final class PendingChanges implements TransactionSynchronization {
 
   private synchronized void distrustValues() {
     rollbacks++;
+    changes.keySet().removeAll(misses.keySet());
+    misses.clear();
     changes.replaceAll((text, change) -> Optional.empty());
     loaded.forEach(text -> changes.put(text, Optional.empty()));
   }
@@ -168,9 +195,15 @@ final class PendingChanges implements TransactionSynchronization {
     for (var rest = changes.entrySet().iterator(); rest.hasNext(); rest.remove()) {
       Map.Entry<String, Optional<Cached>> change = rest.next();
       String text = change.getKey();
-      change
-          .getValue()
-          .ifPresentOrElse(value -> shared.putText(text, value), () -> shared.evictText(text));
+      Miss<Cached> miss = misses.get(text);
+      if (miss != null) {
+        shared.fill(miss, change.getValue().orElseThrow());
+        misses.remove(text);
+      } else {
+        change
+            .getValue()
+            .ifPresentOrElse(value -> shared.putText(text, value), () -> shared.evictText(text));
+      }
     }
   }
 

@@ -1,5 +1,7 @@
 package io.kringle.spring.cache;
 
+import io.kringle.CacheLookup;
+import io.kringle.CacheLookup.Miss;
 import io.kringle.KringleCache;
 import io.kringle.KringleClock;
 import io.kringle.KringleException;
@@ -9,16 +11,17 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.cache.Cache;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Adapts a {@link KringleCache} to Spring. {@link Failures} decides about failed reads and writes;
- * a failed eviction always throws, because it leaves a stale value. Thread-safe.
+ * Adapts a {@link KringleCache} to Spring. {@link Failures} decides about failures that only cost a
+ * miss. A failure always throws if it may leave a stale value, or if the result says who has
+ * written. Thread-safe.
  */
-final class RingCache implements Cache {
+final class RingCache implements FillableCache {
   final LongAdder hits = new LongAdder();
   final LongAdder misses = new LongAdder();
   final StaleEntries stale;
@@ -52,17 +55,26 @@ final class RingCache implements Cache {
   }
 
   @Override
-  public @Nullable ValueWrapper get(Object key) {
+  public @Nullable ValueWrapper find(Object key, Consumer<Miss<Cached>> onMiss) {
     try {
-      return counted(failures.await(cache.get(CacheKeys.of(key))));
+      return counted(failures.await(cache.lookUp(CacheKeys.of(key))), onMiss);
     } catch (KringleException failure) {
       return missed(failure);
     }
   }
 
-  private @Nullable ValueWrapper counted(Optional<Cached> found) {
-    (found.isPresent() ? hits : misses).increment();
-    return found.orElse(null);
+  private @Nullable ValueWrapper counted(CacheLookup<Cached> found, Consumer<Miss<Cached>> onMiss) {
+    return switch (found) {
+      case CacheLookup.Hit<Cached> hit -> {
+        hits.increment();
+        yield hit.value();
+      }
+      case Miss<Cached> miss -> {
+        misses.increment();
+        onMiss.accept(miss);
+        yield null;
+      }
+    };
   }
 
   private @Nullable ValueWrapper missed(KringleException failure) {
@@ -162,9 +174,10 @@ final class RingCache implements Cache {
   }
 
   @Override
-  public CompletableFuture<ValueWrapper> retrieve(Object key) {
-    return offLoop(failures.limit(cache.get(CacheKeys.of(key))))
-        .handle((found, thrown) -> thrown == null ? counted(found) : missed(Failures.of(thrown)));
+  public CompletableFuture<ValueWrapper> findAsync(Object key, Consumer<Miss<Cached>> onMiss) {
+    return offLoop(failures.limit(cache.lookUp(CacheKeys.of(key))))
+        .handle((found, thrown) ->
+            thrown == null ? counted(found, onMiss) : missed(Failures.of(thrown)));
   }
 
   @Override
@@ -189,6 +202,20 @@ final class RingCache implements Cache {
   }
 
   @Override
+  public void fill(Object key, Miss<Cached> miss, @Nullable Object value) {
+    fill(miss, new Cached(value));
+  }
+
+  /** Unlike a put, a fill may go on in the background, and leaves no old value if it fails. */
+  void fill(Miss<Cached> miss, Cached value) {
+    try {
+      failures.await(miss.fill(value));
+    } catch (KringleException failure) {
+      failures.tolerate(failure);
+    }
+  }
+
+  @Override
   public void put(Object key, @Nullable Object value) {
     putText(CacheKeys.of(key), new Cached(value));
   }
@@ -199,10 +226,10 @@ final class RingCache implements Cache {
       failures.watch(cache.put(text, value)).await();
     } catch (KringleException failure) {
       try {
-        failures.await(cache.invalidate(text));
+        evictText(text);
       } catch (KringleException oldValueMayRemain) {
-        stale.evict(text);
-        failure.addSuppressed(oldValueMayRemain);
+        oldValueMayRemain.addSuppressed(failure);
+        throw failures.counted(oldValueMayRemain);
       }
       failures.tolerate(failure);
     }
@@ -217,15 +244,14 @@ final class RingCache implements Cache {
     try {
       // A conflict means that another write succeeded, so all callers together make progress.
       while (true) {
-        Optional<Cached> present = failures.await(cache.get(text));
+        Optional<Cached> present = failures.watch(cache.get(text)).await();
         if (present.isPresent()
             || failures.watch(cache.putIfAbsent(text, new Cached(value))).await()) {
           return present.orElse(null);
         }
       }
     } catch (KringleException failure) {
-      failures.tolerate(failure);
-      return null;
+      throw failures.counted(failure);
     }
   }
 

@@ -1,21 +1,27 @@
 package io.kringle.spring.cache;
 
+import static java.util.Objects.requireNonNull;
+
+import io.kringle.CacheLookup.Miss;
 import io.kringle.KringleException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Makes a cache follow the caller's Spring transaction. Unlike Spring's own decorator, it lets a
  * transaction read its own changes, and undoes the loads of {@code sync = true}. Thread-safe.
  */
-final class TransactionAwareCache implements Cache {
+final class TransactionAwareCache implements FillableCache {
   private final RingCache shared;
   private final CacheValues values;
   private final Failures failures;
@@ -68,9 +74,11 @@ final class TransactionAwareCache implements Cache {
   }
 
   @Override
-  public @Nullable ValueWrapper get(Object key) {
+  public @Nullable ValueWrapper find(Object key, Consumer<Miss<Cached>> onMiss) {
     PendingChanges pending = PendingChanges.ofCurrentTransaction(shared);
-    return pending != null && pending.covers(key) ? copyOf(pending.valueOf(key)) : shared.get(key);
+    return pending != null && pending.covers(key)
+        ? copyOf(pending.valueOf(key))
+        : shared.find(key, onMiss);
   }
 
   @Override
@@ -86,10 +94,12 @@ final class TransactionAwareCache implements Cache {
   public <T> @Nullable T get(Object key, Callable<T> loader) {
     PendingChanges pending = PendingChanges.ofCurrentTransaction(shared);
     if (pending == null) {
-      return shared.get(key, loader);
+      return TransactionSynchronizationManager.isActualTransactionActive()
+          ? loadInTransaction(key, loader)
+          : shared.get(key, loader);
     }
     if (!pending.covers(key)) {
-      return shared.get(
+      return loadInTransaction(
           key,
           () -> {
             pending.evictUnlessCommitted(key);
@@ -100,12 +110,34 @@ final class TransactionAwareCache implements Cache {
     return own == null ? RingCache.call(key, loader) : own.cast();
   }
 
+  /** Caches only the first run, because a transaction may read the same old data in every run. */
+  private <T> @Nullable T loadInTransaction(Object key, Callable<T> loader) {
+    AtomicBoolean hasRun = new AtomicBoolean();
+    AtomicBoolean isOvertaken = new AtomicBoolean();
+    try {
+      return shared.get(
+          key,
+          () -> {
+            if (hasRun.getAndSet(true)) {
+              isOvertaken.set(true);
+              throw new CancellationException("a second run must not be cached");
+            }
+            return loader.call();
+          });
+    } catch (ValueRetrievalException failure) {
+      if (!isOvertaken.get()) {
+        throw failure;
+      }
+      return RingCache.call(key, loader);
+    }
+  }
+
   @Override
-  public @Nullable CompletableFuture<?> retrieve(Object key) {
+  public CompletableFuture<?> findAsync(Object key, Consumer<Miss<Cached>> onMiss) {
     PendingChanges pending = PendingChanges.ofCurrentTransaction(shared);
     return pending != null && pending.covers(key)
         ? CompletableFuture.completedFuture(copyOf(pending.valueOf(key)))
-        : shared.retrieve(key);
+        : shared.findAsync(key, onMiss);
   }
 
   @Override
@@ -121,6 +153,34 @@ final class TransactionAwareCache implements Cache {
     }
     Cached own = copyOf(pending.valueOf(key));
     return own == null ? loader.get() : CompletableFuture.completedFuture(own.cast());
+  }
+
+  @Override
+  public void fill(Object key, Miss<Cached> miss, @Nullable Object value) {
+    PendingChanges pending = PendingChanges.ofCurrentTransaction(shared);
+    PendingChanges.OpenCall origin = takeCall(pending);
+    if (pending == null && origin == null) {
+      shared.fill(key, miss, value);
+      return;
+    }
+    String text = CacheKeys.of(key);
+    Cached copy = copyOf(new Cached(value));
+    if (copy == null) {
+      return;
+    }
+    if (origin == null) {
+      requireNonNull(pending).fill(text, miss, copy);
+    } else if (pending == null) { // A value that depends on two transactions is not cached.
+      boolean isDeferred =
+          origin.handOver(changes -> {
+            if (!origin.isRolledBack()) {
+              changes.fill(text, miss, copy);
+            }
+          });
+      if (!isDeferred && !origin.isRolledBack()) {
+        shared.fill(miss, copy);
+      }
+    }
   }
 
   @Override
@@ -149,18 +209,30 @@ final class TransactionAwareCache implements Cache {
   @Override
   public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
     PendingChanges pending = PendingChanges.ofCurrentTransaction(shared);
-    if (pending != null && pending.covers(key)) {
+    if (pending == null) {
+      return shared.putIfAbsent(key, value);
+    }
+    if (pending.covers(key) && !pending.hasOverflowed()) {
       Cached own = copyOf(pending.valueOf(key));
       if (own == null) {
-        defer(pending, key, value);
+        try {
+          pending.put(key, copy(new Cached(value)));
+        } catch (KringleException invalid) {
+          throw failures.counted(invalid);
+        }
       }
       return own;
     }
-    ValueWrapper present = shared.putIfAbsent(key, value);
-    if (pending != null && present == null) {
-      pending.evictUnlessCommitted(key);
+    ValueWrapper present = null;
+    try {
+      present = shared.putIfAbsent(key, value);
+      return present;
+    } finally {
+      // A write that has failed may have been stored too.
+      if (present == null) {
+        pending.evictUnlessCommitted(key);
+      }
     }
-    return present;
   }
 
   /** As outside a transaction, a value that cannot be cached evicts the old one. */
@@ -173,18 +245,25 @@ final class TransactionAwareCache implements Cache {
   }
 
   /** Returns null if there is no value, or if it cannot be cached. */
-  // Justification for the broad catch: serializing runs the application's code.
-  @SuppressWarnings("IllegalCatch")
   private @Nullable Cached copyOf(@Nullable Cached value) {
     try {
-      return value == null ? null : values.decode(values.encode(value, Cached.class), Cached.class);
-    } catch (IOException | RuntimeException invalid) {
-      failures.tolerate(
-          new KringleException(
-              KringleException.Kind.INVALID,
-              "cannot serialize a value of the cache " + getName() + ": " + invalid.getMessage(),
-              invalid));
+      return value == null ? null : copy(value);
+    } catch (KringleException invalid) {
+      failures.tolerate(invalid);
       return null;
+    }
+  }
+
+  // Justification for the broad catch: serializing runs the application's code.
+  @SuppressWarnings("IllegalCatch")
+  private Cached copy(Cached value) {
+    try {
+      return values.decode(values.encode(value, Cached.class), Cached.class);
+    } catch (IOException | RuntimeException invalid) {
+      throw new KringleException(
+          KringleException.Kind.INVALID,
+          "cannot serialize a value of the cache " + getName() + ": " + invalid.getMessage(),
+          invalid);
     }
   }
 

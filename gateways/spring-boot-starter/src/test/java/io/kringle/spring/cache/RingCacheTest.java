@@ -251,28 +251,44 @@ final class RingCacheTest {
   }
 
   @Test
-  void anOutageCostsOneTimeoutAndFailsOnlyEvictions() {
+  void anOutageCostsReadsOneTimeoutAndFailsEvictions() {
     ring.crash(0);
     Duration before = ring.now();
 
     assertThat(cache.get("k")).isNull();
-    cache.put("k", 1);
     assertThat(cache.get("k", () -> counted(2))).isEqualTo(2);
-    assertThat(cache.putIfAbsent("k", 3)).isNull();
     assertThat(ring.now().minus(before)).isLessThan(Duration.ofSeconds(7));
     CompletableFuture<Integer> later =
         cache.retrieve("k", () -> CompletableFuture.completedFuture(counted(4)));
     Await.await().until(later::isDone);
     assertThat(later).isCompletedWithValue(4);
     assertThat(runs).hasValue(2);
-    assertThat(failures()).isEqualTo(5);
+    assertThat(failures()).isEqualTo(3);
     assertThatThrownBy(() -> cache.evict("k")).isInstanceOf(KringleException.class);
+    assertThatThrownBy(() -> cache.evictIfPresent("k")).isInstanceOf(KringleException.class);
     assertThatThrownBy(cache::clear).isInstanceOf(KringleException.class);
+    assertThatThrownBy(cache::invalidate).isInstanceOf(KringleException.class);
 
     ring.restart(0);
     run(30);
     cache.put("k", 5);
     assertThat(cache.get("k", () -> -1)).isEqualTo(5);
+  }
+
+  @Test
+  void nobodyWinsPutIfAbsentDuringAnOutage() {
+    ring.crash(0);
+
+    assertThatThrownBy(() -> cache.putIfAbsent("k", 1)).isInstanceOf(KringleException.class);
+    assertThatThrownBy(() -> other.putIfAbsent("k", 2)).isInstanceOf(KringleException.class);
+  }
+
+  @Test
+  void putIfAbsentOfAValueThatCannotBeStoredThrows() {
+    for (Object value : List.of(TOO_LARGE, new File("/"))) {
+      assertThatThrownBy(() -> cache.putIfAbsent("k", value)).isInstanceOf(KringleException.class);
+    }
+    assertThat(failures()).isEqualTo(2);
   }
 
   @Test
@@ -284,7 +300,7 @@ final class RingCacheTest {
     cache.put("untouched", 1);
     ring.crash(0);
     cache.get("written");
-    cache.put("written", 2);
+    assertThatThrownBy(() -> cache.put("written", 2)).isInstanceOf(KringleException.class);
     assertThatThrownBy(() -> cache.evict("evicted")).isInstanceOf(KringleException.class);
     assertThatThrownBy(cleared::clear).isInstanceOf(KringleException.class);
     run(30);
