@@ -4,6 +4,7 @@ package io.kringle;
  * The result of {@link KringleCache#lookUp}: a value, or the means to store one. Thread-safe.
  *
  * <pre>{@code
+ * KringleCache<String> pages = node.caches().cache("pages", String.class);
  * if (pages.lookUp("index.html").await() instanceof CacheLookup.Miss<String> miss) {
  *   miss.fill(Files.readString(Path.of("index.html"))).await();
  * }
