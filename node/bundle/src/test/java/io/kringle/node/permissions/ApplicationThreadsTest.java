@@ -46,7 +46,7 @@ class ApplicationThreadsTest {
       EntityRef.ask KringleService.call KringleSaga.start KringleCache.get KringleCache.getAsync
       KringleMap.get KringleMap.getEntry KringleMap.getStale KringleMap.getAll KringleMap.scan
       KringleMap.update KringleMap.forEach KringleStore.forEach Kringle.metrics
-      KringleBlobs.get KringleBlobs.pin KringleBlobs.put
+      KringleBlobs.get KringleBlobs.pin KringleBlobs.put KringleCache.lookUp
       """;
 
   private static final Map<String, Disk> DISKS = new HashMap<>();

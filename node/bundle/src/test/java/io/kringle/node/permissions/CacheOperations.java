@@ -4,6 +4,7 @@ import static io.kringle.common.access.Role.MONITOR;
 import static io.kringle.common.access.Role.READ;
 import static io.kringle.common.access.Role.WRITE;
 
+import io.kringle.CacheLookup;
 import io.kringle.CacheOptions;
 import io.kringle.KringleCache;
 import io.kringle.KringleCaches;
@@ -24,11 +25,21 @@ record CacheOperations(Operations table) {
   void add() {
     cached("get", cache -> cache.get("key"), READ);
     cached("get that hits", cache -> cache.get("key", key -> "loaded"), READ);
+    cached("lookUp", cache -> cache.lookUp("key"), READ);
     cached("put", cache -> cache.put("key", "new"), WRITE);
     cached("putIfAbsent", cache -> cache.putIfAbsent("key", "new"), WRITE);
     cached("invalidate", cache -> cache.invalidate("key"), WRITE);
     cached("clear", KringleCache::clear, WRITE);
     table.add("caches.list", Scope.NAME, at -> at.client().caches().list(at.name()), MONITOR);
+    loading(
+        "after a lookup",
+        at ->
+            cache(at)
+                .lookUp("missing")
+                .thenCompose(found ->
+                    found instanceof CacheLookup.Miss<String> miss
+                        ? miss.fill("loaded")
+                        : CompletableFuture.completedFuture(false)));
     loading("slow", at -> cache(at).getAsync("key", key -> later(at)));
     loading(
         "too large",

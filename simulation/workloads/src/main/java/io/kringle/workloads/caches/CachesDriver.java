@@ -1,5 +1,6 @@
 package io.kringle.workloads.caches;
 
+import io.kringle.CacheLookup;
 import io.kringle.CacheOptions;
 import io.kringle.KringleCache;
 import io.kringle.KringleException;
@@ -151,7 +152,18 @@ public final class CachesDriver implements Driver {
         };
     switch (context.random().between(0, 9)) {
       case 0, 1 -> context.follow(node, "a read", cache.get(key), hit -> hit.ifPresent(returned));
-      case 2, 3, 4, 5 ->
+      case 2 ->
+          context.follow(
+              node,
+              "a lookup",
+              cache.lookUp(key),
+              found -> {
+                switch (found) {
+                  case CacheLookup.Hit<String> hit -> returned.accept(hit.value());
+                  case CacheLookup.Miss<String> miss -> fill(handle, key, miss);
+                }
+              });
+      case 3, 4, 5 ->
           context.follow(
               node, "a load", cache.getAsync(key, missed -> load(handle, key)), returned);
       case 6 -> put(handle, key);
@@ -190,6 +202,13 @@ public final class CachesDriver implements Driver {
     Duration time = context.random().between(MIN_LOAD_TIME, MAX_TIME);
     handle.node().after(time, end);
     return load;
+  }
+
+  private void fill(Handle handle, String key, CacheLookup.Miss<String> miss) {
+    var _ =
+        load(handle, key)
+            .thenAccept(
+                value -> context.follow(handle.node(), "a fill", miss.fill(value), stored -> {}));
   }
 
   private void put(Handle handle, String key) {
