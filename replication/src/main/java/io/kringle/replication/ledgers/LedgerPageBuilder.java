@@ -6,6 +6,7 @@ import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
+import io.kringle.replication.messages.stored.StoredRetention;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -38,12 +39,26 @@ final class LedgerPageBuilder {
 
   /** The trim of a released backlog takes a while, and a page must not read all of it meanwhile. */
   private static long firstWorthReading(LedgerHead head) {
+    if (!StoredRetention.limitsItems(head.retention())) {
+      return head.first();
+    }
     long kept = Math.min(head.last() + 1 - head.retention().items(), head.backlogFrom());
     return kept - head.first() > Records.MAX_BATCH ? kept : head.first();
   }
 
   long next() {
     return next;
+  }
+
+  /** Whether all items of a batch are past retention, and thus all earlier ones too. */
+  boolean omits(LedgerItems some) {
+    return head.isBeyond(some.last(), some.beginOfLast(), now - some.time());
+  }
+
+  /** Continues after a batch that the page {@link #omits}. */
+  void skip(LedgerItems some) {
+    first = some.last() + 1;
+    next = first;
   }
 
   boolean wantsMore() {

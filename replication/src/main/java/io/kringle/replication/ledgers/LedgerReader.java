@@ -21,6 +21,9 @@ public record LedgerReader(
   /** Ledgers are read in order, so a miss loads this much of what follows. */
   private static final int READ_AHEAD_BYTES = 512 * 1024;
 
+  /** Appends leave up to a step of single items untrimmed, for which a search does not pay. */
+  private static final int MAX_SCANNED_BATCHES = 40;
+
   public LedgerReader(Replica replica) {
     this(replica, replica.node.storage, Optional.empty(), false);
   }
@@ -120,13 +123,36 @@ public record LedgerReader(
         new LedgerPageBuilder(
             head, Math.min(after, head.last()), replica.clock.now(), replica.recoveries());
     while (page.wantsMore()) {
-      Optional<LedgerItems> items = items(ledger, head, page.next());
+      Optional<LedgerItems> items = nextBatch(ledger, head, page);
       if (items.isEmpty()) {
         return Optional.empty();
       }
       page.add(items.get());
     }
     return Optional.of(page.build());
+  }
+
+  /**
+   * Returns the next batch that a page needs, or else the last of the ledger; empty if one is
+   * corrupt. A released backlog or an expired burst may await its trim with a million items, so
+   * their end is found by bisection.
+   */
+  private Optional<LedgerItems> nextBatch(Id ledger, LedgerHead head, LedgerPageBuilder page) {
+    long upper = head.last();
+    for (int scanned = 0; ; scanned++) {
+      long probe = scanned < MAX_SCANNED_BATCHES ? page.next() : (page.next() + upper) >>> 1;
+      LedgerItems batch = items(ledger, head, probe).orElse(null);
+      if (batch == null) {
+        return Optional.empty();
+      }
+      if (batch.last() < head.last() && page.omits(batch)) {
+        page.skip(batch);
+      } else if (batch.first() <= page.next()) {
+        return Optional.of(batch);
+      } else {
+        upper = batch.first();
+      }
+    }
   }
 
   /** Returns the summary of a ledger; empty if an item is corrupt. */
@@ -140,7 +166,7 @@ public record LedgerReader(
     long bytes = 0;
     int chunkBytes = 0;
     while (page.wantsMore() && page.build().items().isEmpty()) {
-      Optional<LedgerItems> batch = items(ledger, head, page.next());
+      Optional<LedgerItems> batch = nextBatch(ledger, head, page);
       if (batch.isEmpty()) {
         return Optional.empty();
       }

@@ -5,6 +5,7 @@ import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Id;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -33,6 +34,9 @@ final class OpenLedger {
 
   private static final int STEP_ITEMS = 32;
   private static final int STEPS_PER_RETENTION = 8;
+
+  /** Space counts as short for this much longer, so that the next sweep still finds it so. */
+  private static final Duration SHORTAGE_LINGER = Duration.ofSeconds(10);
 
   private static final int OWN_BYTES = 512;
   private static final int OPERATION_BYTES = 128;
@@ -153,12 +157,14 @@ final class OpenLedger {
     List<Long> batches = new ArrayList<>();
     List<LedgerItems.Upload.Extent> uploads = new ArrayList<>();
     long index = 0;
+    boolean isShort = reader.replica().node.wasSpaceLowWithin(SHORTAGE_LINGER);
     while (first <= stored
         && first < head.first() + MAX_TRIM
         && uploads.size() < MAX_TRIMMED_UPLOADS) {
       Oldest next = oldest(reader, head, stored, first, isStep).orElse(null);
       if (next == null
           || (first >= before
+              && !(isShort && head.isSpare(next.last()))
               && !head.isBeyond(next.last(), next.beginOfLast(), now - next.time()))) {
         break;
       }
@@ -212,14 +218,12 @@ final class OpenLedger {
   }
 
   private static Oldest numbers(long first, boolean isStep, LedgerItems items) {
-    int sizeOfLast = items.payloads().get(items.payloads().size() - 1).size();
-    long beginOfLast = items.begin() + items.bytes() - sizeOfLast;
     return new Oldest(
         first,
         isStep,
         items.first(),
         items.last(),
-        beginOfLast,
+        items.beginOfLast(),
         items.time(),
         items.index(),
         items.upload());

@@ -21,6 +21,7 @@ import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply;
 import io.kringle.replication.messages.DataReply.Added;
 import io.kringle.replication.messages.stored.OpId;
+import io.kringle.replication.messages.stored.StoredRetention;
 import io.kringle.replication.raft.Leadership;
 import io.kringle.replication.requests.LeaderCache;
 import io.kringle.replication.requests.OperationClient;
@@ -211,8 +212,20 @@ public final class RingLedgers implements Ledgers {
         new LedgerMessage.DescribeLedger(ledger),
         timeout,
         LedgerMessage.LedgerSummary.class,
-        LedgerMessage.LedgerSummary::summary,
+        reply -> decoded(reply.summary()),
         done);
+  }
+
+  private static Summary decoded(Summary sent) {
+    return new Summary(
+        sent.firstStored(),
+        sent.first(),
+        sent.last(),
+        sent.bytes(),
+        StoredRetention.decode(sent.retention()),
+        sent.audience(),
+        sent.epochs(),
+        sent.backlog());
   }
 
   @Override
@@ -224,10 +237,10 @@ public final class RingLedgers implements Ledgers {
       Consumer<Result<Retention>> done) {
     client.call(
         ledger.id(),
-        new Retain(nextOperation(), ledger, retention, before),
+        new Retain(nextOperation(), ledger, StoredRetention.encode(retention), before),
         timeout,
         LedgerMessage.Retained.class,
-        LedgerMessage.Retained::retention,
+        reply -> StoredRetention.decode(reply.retention()),
         done);
   }
 

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param last number of the newest item; 0 if none was ever appended
  * @param total the bytes ever appended, in payloads and chunks
  * @param forgotten log index of the last trimmed item
+ * @param retention in its {@linkplain StoredRetention stored form}
  * @param epochs the epochs in which items were appended
  * @param heldFrom number of the first item that a {@linkplain Holds holder} still needs, or {@link
  *     #NOT_HELD}
@@ -34,7 +35,11 @@ public record LedgerHead(
   public static final long NOT_HELD = 0;
 
   public static final LedgerHead NONE =
-      new LedgerHead(0, 1, 0, 0, 0, Retention.DEFAULT, LedgerEpochs.NONE, NOT_HELD, 0);
+      new LedgerHead(
+          0, 1, 0, 0, 0, StoredRetention.encode(Retention.DEFAULT), LedgerEpochs.NONE, NOT_HELD, 0);
+
+  /** The number of items that a ledger with the default limits keeps however short space is. */
+  private static final int ESSENTIAL_ITEMS = 10_000;
 
   /** Whether enough item numbers are left. */
   public boolean hasNext(int items) {
@@ -124,6 +129,16 @@ public record LedgerHead(
     return isPastRetention(sequence, begin, ageMillis) && !isHeld(sequence, begin);
   }
 
+  /**
+   * Whether an item may be removed while space is short. Nobody has chosen the default limits, so
+   * they must not cost the ring its writes.
+   */
+  public boolean isSpare(long sequence) {
+    return StoredRetention.hasDefaultLimits(retention)
+        && last - sequence >= ESSENTIAL_ITEMS
+        && sequence < backlogFrom();
+  }
+
   private boolean isHeld(long sequence, long begin) {
     return sequence >= backlogFrom()
         && (retention.whenFull() == Retention.WhenFull.REJECT
@@ -132,9 +147,17 @@ public record LedgerHead(
   }
 
   private boolean isPastRetention(long sequence, long begin, long ageMillis) {
-    return last - sequence >= retention.items()
+    return isPastCount(sequence, begin)
         || (total - begin > retention.bytes() && sequence != last)
         || ageMillis > retention.age().toMillis();
+  }
+
+  /** Without a limit on items, their overhead bounds a ledger of tiny or empty ones. */
+  private boolean isPastCount(long sequence, long begin) {
+    return StoredRetention.limitsItems(retention)
+        ? last - sequence >= retention.items()
+        : last - sequence >= Retention.UNLIMITED_ITEMS
+            && sizeFrom(sequence, begin) > retention.bytes();
   }
 
   /**

@@ -48,6 +48,11 @@ public record LedgerItems(
     return bytes() + chunkBytes();
   }
 
+  /** Returns the size of all items before the last one, including those of earlier batches. */
+  public long beginOfLast() {
+    return begin + bytes() - payloads.getLast().size();
+  }
+
   public int chunkBytes() {
     return upload.isPresent() ? upload.get().bytes() : 0;
   }
