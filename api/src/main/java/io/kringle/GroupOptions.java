@@ -18,6 +18,7 @@ import java.time.Duration;
  *     The delay doubles with each failure, up to a factor of {@value #MAX_BACKOFF}
  * @param parallelism the maximum number of calls of the handler at a time, each on its own thread;
  *     1 to 1 000. It raises a lower {@code concurrency}
+ * @param allowsGaps see {@link #allowGaps}
  */
 public record GroupOptions(
     Start from,
@@ -25,7 +26,8 @@ public record GroupOptions(
     Duration ackTimeout,
     int maxAttempts,
     Duration retryDelay,
-    int parallelism) {
+    int parallelism,
+    boolean allowsGaps) {
   /** The maximum factor by which {@link #retryDelay} grows. */
   public static final int MAX_BACKOFF = 64;
 
@@ -43,10 +45,11 @@ public record GroupOptions(
 
   /**
    * The defaults: start with new messages, a concurrency of 16, an acknowledgement timeout of 30 s,
-   * 16 attempts, a retry delay of 500 ms, and one call at a time.
+   * 16 attempts, a retry delay of 500 ms, one call at a time, and no gaps.
    */
   public static final GroupOptions DEFAULT =
-      new GroupOptions(new Start.Now(), 16, Duration.ofSeconds(30), 16, Duration.ofMillis(500), 1);
+      new GroupOptions(
+          new Start.Now(), 16, Duration.ofSeconds(30), 16, Duration.ofMillis(500), 1, false);
 
   /** The maximum {@link #concurrency}. */
   public static final int MAX_CONCURRENCY = 1_000;
@@ -80,31 +83,46 @@ public record GroupOptions(
 
   /** Returns a copy with the given start position. */
   public GroupOptions from(Start start) {
-    return new GroupOptions(start, concurrency, ackTimeout, maxAttempts, retryDelay, parallelism);
+    return new GroupOptions(
+        start, concurrency, ackTimeout, maxAttempts, retryDelay, parallelism, allowsGaps);
   }
 
   /** Returns a copy with the given maximum number of unacknowledged messages. */
   public GroupOptions concurrency(int messages) {
-    return new GroupOptions(from, messages, ackTimeout, maxAttempts, retryDelay, parallelism);
+    return new GroupOptions(
+        from, messages, ackTimeout, maxAttempts, retryDelay, parallelism, allowsGaps);
   }
 
   /** Returns a copy with the given acknowledgement timeout. */
   public GroupOptions ackTimeout(Duration time) {
-    return new GroupOptions(from, concurrency, time, maxAttempts, retryDelay, parallelism);
+    return new GroupOptions(
+        from, concurrency, time, maxAttempts, retryDelay, parallelism, allowsGaps);
   }
 
   /** Returns a copy with the given maximum number of deliveries. */
   public GroupOptions maxAttempts(int count) {
-    return new GroupOptions(from, concurrency, ackTimeout, count, retryDelay, parallelism);
+    return new GroupOptions(
+        from, concurrency, ackTimeout, count, retryDelay, parallelism, allowsGaps);
   }
 
   /** Returns a copy with the given initial retry delay. */
   public GroupOptions retryDelay(Duration first) {
-    return new GroupOptions(from, concurrency, ackTimeout, maxAttempts, first, parallelism);
+    return new GroupOptions(
+        from, concurrency, ackTimeout, maxAttempts, first, parallelism, allowsGaps);
   }
 
   /** Returns a copy whose handler is called for up to this many messages at a time. */
   public GroupOptions parallelism(int calls) {
-    return new GroupOptions(from, concurrency, ackTimeout, maxAttempts, retryDelay, calls);
+    return new GroupOptions(
+        from, concurrency, ackTimeout, maxAttempts, retryDelay, calls, allowsGaps);
+  }
+
+  /**
+   * Returns a copy whose member lets the group go on after messages that the topic no longer
+   * retains. By default, the membership ends with an error; see {@link TopicHandler#missed}.
+   */
+  public GroupOptions allowGaps() {
+    return new GroupOptions(
+        from, concurrency, ackTimeout, maxAttempts, retryDelay, parallelism, true);
   }
 }

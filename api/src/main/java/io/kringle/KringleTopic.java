@@ -16,9 +16,9 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>Threading, guarantees and failures are as described for {@link KringleTopics}. A message that
- * cannot be deserialized counts as a failure of its handler: a plain subscriber skips the message
- * and logs a warning, a durable subscription retries it, and a group redelivers it until it becomes
- * a dead letter.
+ * cannot be deserialized {@linkplain TopicSubscription#ended ends} a plain subscription with {@code
+ * INVALID}, unless it {@linkplain SubscribeOptions#allowGaps allows gaps}. A durable subscription
+ * retries the message, and a group redelivers it until it becomes a dead letter.
  *
  * @param <M> the type of the messages
  */

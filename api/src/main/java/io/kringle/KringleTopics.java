@@ -51,9 +51,10 @@ public interface KringleTopics {
   }
 
   /**
-   * Subscribes to a topic. From its first message on, the handler either receives each message once
-   * and in order, or is notified of the gap through {@link TopicHandler#missed}. This also holds
-   * when this node restarts itself after an internal failure.
+   * Subscribes to a topic. From its first message on, the handler receives each message once and in
+   * order, or the subscription {@linkplain TopicSubscription#ended ends} with an error. Only a
+   * subscriber that has asked for gaps goes on after one; see {@link TopicHandler#missed}. This
+   * also holds when this node restarts itself after an internal failure.
    *
    * @param options the start position, the buffer size and the policy for a slow handler
    * @return a stage that completes when the subscription is confirmed; no message published
@@ -203,10 +204,11 @@ public interface KringleTopics {
    * to the topic, and receives no more events than it has requested. The options determine what
    * happens to the messages that are waiting for demand.
    *
-   * <p>A message is acknowledged when {@code onNext} returns. The stream never completes; if the
-   * subscription ends, {@code onError} is called. The subscription is confirmed shortly after
-   * {@code subscribe} returns, so start from an earlier position if no message from that interval
-   * may be missed.
+   * <p>A message is acknowledged when {@code onNext} returns. The stream completes when the node
+   * stops. Any other end calls {@code onError}, as does a gap; only with {@link
+   * SubscribeOptions#allowGaps} is that a {@link MissedMessages} event. The subscription is
+   * confirmed shortly after {@code subscribe} returns, so start from an earlier position if no
+   * message from that interval may be missed.
    */
   Flow.Publisher<TopicEvent> publisher(String topic, SubscribeOptions options);
 
@@ -257,8 +259,9 @@ public interface KringleTopics {
    *
    * <p>The subscriber of a durable subscription is notified through {@link TopicHandler#ended}.
    * Other subscribers, and groups with members, stay connected. They may still receive deleted
-   * messages that are already in memory, and miss the others. If the name is used again, the
-   * sequence numbers continue, so a number never refers to two messages.
+   * messages that are already in memory; the others are a {@linkplain TopicHandler#missed gap}. If
+   * the name is used again, the sequence numbers continue, so a number never refers to two
+   * messages.
    *
    * @return whether the topic {@linkplain #describe existed}
    */

@@ -23,20 +23,26 @@ import java.util.Optional;
  * @param bufferBytes the maximum total payload size of unacknowledged messages; at least 1
  * @param durable the name of the durable subscription, 1 to 1 024 bytes of UTF-8; empty for a
  *     non-durable subscription
+ * @param allowsGaps see {@link #allowGaps}
  */
 public record SubscribeOptions(
-    Start from, WhenSlow whenSlow, int bufferMessages, int bufferBytes, Optional<String> durable) {
+    Start from,
+    WhenSlow whenSlow,
+    int bufferMessages,
+    int bufferBytes,
+    Optional<String> durable,
+    boolean allowsGaps) {
   /** The maximum sequence number of a message. */
   public static final long MAX_SEQUENCE = 1L << 60;
 
   private static final int MAX_MESSAGES = 100_000;
 
   /**
-   * The defaults: start with new messages, not durable, {@link WhenSlow#BLOCK}, and a buffer of 64
-   * messages or 256 KiB.
+   * The defaults: start with new messages, not durable, no gaps, {@link WhenSlow#BLOCK}, and a
+   * buffer of 64 messages or 256 KiB.
    */
   public static final SubscribeOptions DEFAULT =
-      new SubscribeOptions(new Start.Now(), WhenSlow.BLOCK, 64, 256 << 10, Optional.empty());
+      new SubscribeOptions(new Start.Now(), WhenSlow.BLOCK, 64, 256 << 10, Optional.empty(), false);
 
   /** Validates the arguments. */
   public SubscribeOptions {
@@ -66,9 +72,9 @@ public record SubscribeOptions(
     record Now() implements Start {}
 
     /**
-     * Starts after the given sequence number. The subscriber is notified if the topic no longer
-     * retains the following messages. If the topic has not reached the number yet, this is
-     * equivalent to {@link Now}.
+     * Starts after the given sequence number. If the topic no longer retains the following
+     * messages, they are a {@linkplain TopicHandler#missed gap}. If the topic has not reached the
+     * number yet, this is equivalent to {@link Now}.
      *
      * @param sequence 0 to start with the first message ever published
      */
@@ -102,13 +108,14 @@ public record SubscribeOptions(
    */
   public enum WhenSlow {
     /**
-     * Delivers the messages later, from the topic's replicas. The subscriber misses messages that
-     * the topic no longer retains by then.
+     * Delivers the messages later, from the topic's replicas. Messages that the topic no longer
+     * retains by then are a {@linkplain TopicHandler#missed gap}.
      */
     BLOCK,
     /**
      * Drops the oldest waiting messages, and notifies the subscriber of their number. Nothing is
-     * dropped while the subscriber is still catching up from an earlier start position.
+     * dropped while the subscriber is still catching up from an earlier start position. This policy
+     * implies {@link SubscribeOptions#allowGaps}.
      */
     DROP_OLDEST,
     /** Ends the subscription at the point where {@link #DROP_OLDEST} would drop a message. */
@@ -117,21 +124,38 @@ public record SubscribeOptions(
 
   /** Returns a copy with the given start position. */
   public SubscribeOptions from(Start start) {
-    return new SubscribeOptions(start, whenSlow, bufferMessages, bufferBytes, durable);
+    return new SubscribeOptions(start, whenSlow, bufferMessages, bufferBytes, durable, allowsGaps);
   }
 
   /** Returns a copy with the given policy for a slow subscriber. */
   public SubscribeOptions whenSlow(WhenSlow policy) {
-    return new SubscribeOptions(from, policy, bufferMessages, bufferBytes, durable);
+    return new SubscribeOptions(from, policy, bufferMessages, bufferBytes, durable, allowsGaps);
   }
 
   /** Returns a copy with the given buffer limits. */
   public SubscribeOptions buffer(int messages, int bytes) {
-    return new SubscribeOptions(from, whenSlow, messages, bytes, durable);
+    return new SubscribeOptions(from, whenSlow, messages, bytes, durable, allowsGaps);
   }
 
   /** Returns a copy for the durable subscription with the given name. */
   public SubscribeOptions durable(String name) {
-    return new SubscribeOptions(from, whenSlow, bufferMessages, bufferBytes, Optional.of(name));
+    return new SubscribeOptions(
+        from, whenSlow, bufferMessages, bufferBytes, Optional.of(name), allowsGaps);
+  }
+
+  /**
+   * Returns a copy whose subscription goes on after messages that the topic no longer retains, or
+   * that a typed subscriber cannot deserialize. By default, the subscription ends with an error;
+   * see {@link TopicHandler#missed}.
+   */
+  public SubscribeOptions allowGaps() {
+    return new SubscribeOptions(from, whenSlow, bufferMessages, bufferBytes, durable, true);
+  }
+
+  /**
+   * Returns whether these options allow gaps, or ask for them with {@link WhenSlow#DROP_OLDEST}.
+   */
+  public boolean continuesAfterGap() {
+    return allowsGaps || whenSlow == WhenSlow.DROP_OLDEST;
   }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
  * The callback of a subscriber or of a group member. Its methods are called sequentially, unless a
  * member has a {@link GroupOptions#parallelism}. They may block, unless the handler was registered
  * through {@link KringleTopics#onLoop}. Exceptions are logged. A group or a durable subscription
- * then retries the message; any other subscription skips it.
+ * then retries the message; any other subscription goes on with the next one.
  */
 @FunctionalInterface
 public interface TopicHandler {
@@ -30,10 +30,17 @@ public interface TopicHandler {
   /**
    * Called when messages will not be delivered, because this subscriber was too slow or the topic
    * no longer retains them. For a subscriber, the call comes between the messages before and after
-   * the gap. Of a group, at least one member is called. If this method throws, a group or a durable
-   * subscription repeats the notice.
+   * the gap. Of a group, at least one member is called.
+   *
+   * <p>Override this method to go on after a gap. The default implementation throws a {@link
+   * MissedMessagesException}, which {@linkplain #ended ends} the subscription or membership unless
+   * its options {@linkplain SubscribeOptions#allowGaps allow gaps}. The offset of a group or a
+   * durable subscription then stays before the gap. After any other exception, they repeat the
+   * notice.
    */
-  default void missed(MissedMessages messages) {}
+  default void missed(MissedMessages messages) {
+    throw new MissedMessagesException(messages);
+  }
 
   /**
    * Handles a notice of missed messages asynchronously. The offset of a group passes the gap only
@@ -47,11 +54,15 @@ public interface TopicHandler {
   }
 
   /**
-   * Called when the subscription ends without being cancelled.
+   * Called once if the subscription ends although it was not cancelled and its node was not
+   * stopped. The node logs the reason, and {@link TopicSubscription#ended} fails with it. If the
+   * node itself has failed, this call does not wait for a running one.
    *
-   * @param reason {@code OVERLOADED} if this subscriber was too slow and its policy is to
-   *     disconnect; {@code REFUSED} if its durable subscription was deleted or taken over by
-   *     another subscriber, or its group was deleted; otherwise the underlying failure
+   * @param reason {@code MISSED_MESSAGES} after a gap; {@code INVALID} if a typed subscriber cannot
+   *     deserialize a message; {@code CLOSED} if the node has failed; {@code OVERLOADED} if this
+   *     subscriber was too slow and its policy is to disconnect; {@code REFUSED} if its durable
+   *     subscription was deleted or taken over by another subscriber, or its group was deleted;
+   *     otherwise the underlying failure
    */
   default void ended(KringleException reason) {}
 

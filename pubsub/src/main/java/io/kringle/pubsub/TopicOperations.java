@@ -269,10 +269,7 @@ public interface TopicOperations {
 
   /** A handle to a subscription. */
   interface Subscription {
-    /** Returns the sequence number of the next message to be delivered. */
-    long next();
-
-    /** Returns the sequence number up to which all messages are acknowledged or reported missed. */
+    /** Returns the sequence number up to which all is acknowledged. It may precede a gap. */
     long settled();
 
     /** Returns the highest sequence number that this node knows to be published. */

@@ -2,12 +2,15 @@ package io.kringle.cli.topics;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import io.kringle.MissedMessages;
+import io.kringle.MissedMessagesException;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.EventStreamReader;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.ReconnectingStream;
 import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Terminal;
 import io.kringle.pubsub.http.TopicJson;
 import io.kringle.pubsub.http.TopicPaths;
@@ -25,8 +28,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Print the messages of a topic, one per line, until interrupted.",
       "If the connection is lost, the command reconnects and resumes after the last"
-          + " printed message. If the topic has discarded messages in the meantime, the count"
-          + " of missed messages is printed to standard error.",
+          + " printed message. If the topic has discarded messages in the meantime, the command"
+          + " fails, unless it has --allow-gaps.",
       "With --durable or --group, a message is acknowledged after it has been printed. With --json,"
           + " it has its time and its headers."
     })
@@ -72,6 +75,13 @@ public final class SubscribeCommand implements Callable<Integer> {
               + " dead-letters'). Default: 16.")
   private Optional<Long> maxAttempts = Optional.empty();
 
+  @Option(
+      names = "--allow-gaps",
+      description =
+          "Go on after messages that the topic no longer retains, and print their count to standard"
+              + " error.")
+  private boolean allowsGaps;
+
   private Optional<String> lastId = Optional.empty();
 
   @Override
@@ -93,10 +103,17 @@ public final class SubscribeCommand implements Callable<Integer> {
         .param("group", Optional.of(group).filter(name -> !name.isEmpty()))
         .param("max-attempts", maxAttempts)
         .param("accept", acceptAnycast ? Optional.of("anycast") : Optional.empty())
+        .flag("allow-gaps", allowsGaps)
         .header("Last-Event-ID", lastId);
   }
 
   private void handle(EventStreamReader.Event event, StreamAcknowledger acknowledger) {
+    if (event.type().equals("missed") && !allowsGaps) {
+      // A node of version 0.6 goes on unasked.
+      TopicJson.Missed gap = event.as(TopicJson.Missed.class);
+      var missed = new MissedMessagesException(new MissedMessages(topic, gap.from(), gap.missed()));
+      throw CommandFailure.failed(String.valueOf(missed.getMessage()));
+    }
     if (event.type().equals("subscribed")) {
       acknowledger.reset(event.as(TopicJson.Subscribed.class).answers().orElse(""));
       if (lastId.isPresent() && !event.id().isEmpty()) {

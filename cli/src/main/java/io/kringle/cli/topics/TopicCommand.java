@@ -33,8 +33,10 @@ public final class TopicCommand {
       description = {
         "Set how many messages a topic retains for late and returning subscribers.",
         "When any limit is exceeded, the oldest messages are removed, except for the backlog: those"
-            + " that a consumer group or durable subscription has not acknowledged. An omitted"
-            + " option is reset to its default."
+            + " that a consumer group or durable subscription has not acknowledged.",
+        "--items, --bytes and --age replace all three limits: with --age 7d alone, any number and"
+            + " size of messages stays for a week. Without any option, the topic returns to the"
+            + " defaults: 64 MiB and 24h, and a backlog of 1 GiB."
       })
   static final class Retain implements Runnable {
     @Mixin private final ClientOptions node = new ClientOptions();
@@ -45,22 +47,22 @@ public final class TopicCommand {
     @Option(
         names = "--items",
         paramLabel = "N",
-        description = "Maximum number of messages, 1 to 1000000. Default: 10000.")
+        description = "Maximum number of messages, 1 to 999999; 1000000 sets no limit.")
     private Optional<Long> items = Optional.empty();
 
     @Option(
         names = "--bytes",
         paramLabel = "N",
-        description = "Maximum total size of the retained messages. Default: 64 MiB.")
+        description = "Maximum total size of the retained messages.")
     private Optional<Long> bytes = Optional.empty();
 
-    @Option(names = "--age", paramLabel = "TIME", description = "Maximum age. Default: 24h.")
+    @Option(names = "--age", paramLabel = "TIME", description = "Maximum age, such as 7d.")
     private Optional<Duration> age = Optional.empty();
 
     @Option(
         names = "--backlog-bytes",
         paramLabel = "N",
-        description = "Quota of the backlog. Default: 1 GiB.")
+        description = "Quota of the backlog. Default: unchanged.")
     private Optional<Long> backlogBytes = Optional.empty();
 
     @Option(

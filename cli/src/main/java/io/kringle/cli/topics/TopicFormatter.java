@@ -6,6 +6,7 @@ import io.kringle.TopicStatus;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.stream.LongStream;
 
 /** Formats the status of topics for a terminal. */
@@ -59,11 +60,19 @@ final class TopicFormatter {
   }
 
   static String retention(Retention limits) {
-    return "retention: %d messages, %d bytes, %s\nbacklog: up to %s, then %s"
+    StringJoiner set = new StringJoiner(", ").setEmptyValue("unlimited");
+    if (limits.items() < Retention.UNLIMITED_ITEMS) {
+      set.add(limits.items() + " messages");
+    }
+    if (limits.bytes() < Retention.UNLIMITED_BYTES) {
+      set.add(limits.bytes() + " bytes");
+    }
+    if (limits.age().compareTo(Retention.MAX_AGE) < 0) {
+      set.add(DurationText.of(limits.age()));
+    }
+    return "retention: %s\nbacklog: up to %s, then %s"
         .formatted(
-            limits.items(),
-            limits.bytes(),
-            DurationText.of(limits.age()),
+            set,
             TextTable.size(limits.backlogBytes()),
             limits.whenFull() == Retention.WhenFull.REJECT
                 ? "publishes fail"

@@ -2,6 +2,7 @@ package io.kringle.pubsub.http;
 
 import io.kringle.AnycastOptions;
 import io.kringle.KringleException;
+import io.kringle.MissedMessages;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.UnfinishedException;
@@ -63,6 +64,10 @@ final class AnycastAcceptor implements TopicHandler {
 
   @Override
   public void received(TopicMessage message) {}
+
+  /** The client takes no published messages, so it misses none. */
+  @Override
+  public void missed(MissedMessages messages) {}
 
   @Override
   public void ended(KringleException reason) {

@@ -3,6 +3,7 @@ package io.kringle.pubsub.http;
 import io.kringle.GroupOptions;
 import io.kringle.KringleException;
 import io.kringle.MissedMessages;
+import io.kringle.MissedMessagesException;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.UnfinishedException;
@@ -241,6 +242,9 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
 
   @Override
   public CompletionStage<?> acceptMissed(MissedMessages gap) {
+    if (!options.allowsGaps()) {
+      throw new MissedMessagesException(gap);
+    }
     long id = gap.from() + gap.count() - 1;
     TopicJson.Missed json = new TopicJson.Missed(gap.count(), gap.from());
     QueuedEvent notice = QueuedEvent.of(QueuedEvent.json(idOf(id).text(), "missed", json));
@@ -249,7 +253,14 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
 
   @Override
   public void ended(KringleException reason) {
-    events.end(EndedJson.of(reason));
+    EndedJson ended = EndedJson.of(reason);
+    if (reason instanceof MissedMessagesException missed) {
+      MissedMessages gap = missed.messages();
+      var json = new TopicJson.Ended(ended, Optional.of(gap.count()), Optional.of(gap.from()));
+      events.endWith(QueuedEvent.of(QueuedEvent.json(EndedJson.TYPE, json)));
+    } else {
+      events.end(ended);
+    }
   }
 
   /** An anycast has no id, and is not acknowledged. */

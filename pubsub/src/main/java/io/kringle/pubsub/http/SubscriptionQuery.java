@@ -26,6 +26,7 @@ import java.util.Optional;
  * @param subscribe applies without a group
  * @param join applies with a group
  * @param isAcknowledged whether the client acknowledges messages
+ * @param allowsGaps whether the stream reports missed messages and goes on, instead of ending
  * @param subscriber the client, if it repeats an id with each attempt to subscribe
  * @param lastId the position from which the client resumes
  */
@@ -35,6 +36,7 @@ record SubscriptionQuery(
     GroupOptions join,
     boolean acceptsAnycasts,
     boolean isAcknowledged,
+    boolean allowsGaps,
     Optional<Client> subscriber,
     Optional<EventId> lastId) {
   static final List<Parameter> PARAMETERS =
@@ -48,6 +50,7 @@ record SubscriptionQuery(
           integer("max-attempts"),
           duration("retry-delay"),
           flag("acknowledge"),
+          flag("allow-gaps"),
           StreamRegistry.HEARTBEATS,
           choice("accept", List.of("anycast")));
 
@@ -98,6 +101,7 @@ record SubscriptionQuery(
           join(request, start),
           acceptsAnycasts,
           isAcknowledged,
+          query.flag("allow-gaps"),
           query.text("subscriber").map(id -> new Client(id.hashCode(), isReconnecting)),
           lastId);
     });

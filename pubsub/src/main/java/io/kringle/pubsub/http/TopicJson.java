@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.kringle.Headers;
 import io.kringle.TopicMessage;
+import io.kringle.http.model.EndedJson;
 import io.kringle.http.model.JsonBytes;
 import java.time.Instant;
 import java.util.List;
@@ -21,6 +22,12 @@ public final class TopicJson {
    * The data of a {@code missed} event: the count and the first of the messages no longer retained.
    */
   public record Missed(long missed, long from) {}
+
+  /**
+   * The data of the event {@code ended}; it has the fields of {@link Missed} if a gap has ended the
+   * stream.
+   */
+  public record Ended(@JsonUnwrapped EndedJson ended, Optional<Long> missed, Optional<Long> from) {}
 
   /** The request of a batch of messages. */
   public record Batch(@JsonProperty(required = true) List<NewMessage> messages) {}

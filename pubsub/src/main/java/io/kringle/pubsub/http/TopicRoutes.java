@@ -11,7 +11,6 @@ import static io.kringle.http.model.Parameter.flag;
 import static io.kringle.http.model.Parameter.integer;
 import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
-import static io.kringle.http.route.ProblemException.validated;
 import static io.kringle.http.route.Responses.json;
 import static io.kringle.http.route.Responses.noContentOr404;
 import static io.kringle.http.route.Responses.ok;
@@ -47,7 +46,6 @@ import io.kringle.http.route.Scope;
 import io.kringle.http.server.Response;
 import io.kringle.http.work.WorkStreams;
 import io.kringle.pubsub.TopicListing;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,8 +63,6 @@ public final class TopicRoutes implements RouteProvider {
           "round-robin",
           AnycastOptions.Order.ROUND_ROBIN);
 
-  private static final Map<String, Retention.WhenFull> POLICIES =
-      Map.of("reject", Retention.WhenFull.REJECT, "drop-oldest", Retention.WhenFull.DROP_OLDEST);
   private static final Map<String, Body> EVENTS =
       Map.of(
           "subscribed",
@@ -80,7 +76,9 @@ public final class TopicRoutes implements RouteProvider {
           "binary-anycast",
           Body.TEXT,
           "missed",
-          Body.json(TopicJson.Missed.class));
+          Body.json(TopicJson.Missed.class),
+          "ended",
+          Body.json(TopicJson.Ended.class));
 
   @Override
   public String tag() {
@@ -165,12 +163,7 @@ public final class TopicRoutes implements RouteProvider {
                 TopicPaths.RETENTION,
                 ADMIN,
                 "sets the [retention](#retention) of a topic")
-            .parameters(
-                integer("items"),
-                integer("bytes"),
-                duration("age"),
-                integer("backlog-bytes"),
-                choice("when-full", POLICIES.keySet()))
+            .parameters(RetentionQuery.PARAMETERS)
             .returns(Retention.class)
             .to(TopicRoutes::setRetention),
         delete("deleteSubscription", TopicPaths.DURABLE, ADMIN, "deletes a durable subscription")
@@ -251,21 +244,13 @@ public final class TopicRoutes implements RouteProvider {
   }
 
   private static CompletionStage<Response> setRetention(Request request, String topic) {
-    Parameters query = request.query();
-    int items = query.count("items").orElse(Retention.DEFAULT.items());
-    long bytes = query.number("bytes").orElse(Retention.DEFAULT.bytes());
-    Duration age =
-        query.duration("age", Retention.MIN_AGE, Retention.MAX_AGE).orElse(Retention.DEFAULT.age());
-    long quota = query.number("backlog-bytes").orElse(Retention.DEFAULT.backlogBytes());
-    Retention.WhenFull policy =
-        query
-            .choice("when-full", "reject or drop-oldest", POLICIES)
-            .orElse(Retention.DEFAULT.whenFull());
+    RetentionQuery wanted = RetentionQuery.of(request.query());
+    KringleTopics topics = request.node().topics();
     return ok(
         request
-            .node()
-            .topics()
-            .setRetention(topic, validated(() -> new Retention(items, bytes, age, quota, policy))));
+            .after(topics.describe(topic))
+            .thenApply(status -> status.map(TopicStatus::retention).orElse(Retention.DEFAULT))
+            .thenCompose(current -> topics.setRetention(topic, wanted.appliedTo(current))));
   }
 
   private static CompletionStage<Response> deleteSubscription(

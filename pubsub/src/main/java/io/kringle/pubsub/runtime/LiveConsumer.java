@@ -3,6 +3,7 @@ package io.kringle.pubsub.runtime;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.MissedMessages;
+import io.kringle.MissedMessagesException;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.common.Result;
@@ -32,6 +33,9 @@ import org.slf4j.Logger;
 /**
  * Connects a handler of the application to a topic, as a subscriber or as a member of a group, and
  * connects it again after a restart of the node.
+ *
+ * <p>Invariant: {@link #ended} completes however the consumer ends, and fails unless the
+ * application has closed the consumer or stopped the node.
  */
 abstract class LiveConsumer {
   private static final Logger LOG = Logs.get(LiveConsumer.class);
@@ -47,6 +51,15 @@ abstract class LiveConsumer {
   final String name;
   private volatile @Nullable Connection current;
   private volatile boolean closed;
+
+  /** Why the consumer has ended, if it has failed. The handler may not have been told yet. */
+  private volatile @Nullable KringleException ending;
+
+  /** Whether the handler gets no further notice. Guarded by this, like {@link #ended}. */
+  private boolean isOver;
+
+  /** Created on demand, because a node may have very many consumers. */
+  private @Nullable CompletableFuture<Void> ended;
 
   /** The subscription or the membership on one stack. */
   interface Registration {
@@ -79,6 +92,12 @@ abstract class LiveConsumer {
   /** Returns whether the node must close this consumer before it stops. */
   abstract boolean commitsOnClose();
 
+  /** Returns whether the options ask to go on after a gap, whatever the handler is. */
+  abstract boolean allowsGaps();
+
+  /** Returns whether a message comes again after its handler has failed. */
+  abstract boolean retries();
+
   /** Starts no further messages that another process can handle, because the node stops. */
   void drain() {}
 
@@ -88,7 +107,33 @@ abstract class LiveConsumer {
   }
 
   final KringleFuture<Void> open() {
-    return connect().onLoop().thenRun(() -> topics.consumers().add(this));
+    return connect().onLoop().thenRun(this::register);
+  }
+
+  /** The handler may run, and meet a gap, before the confirmation. */
+  private void register() {
+    topics.consumers().add(this);
+    if (closed) {
+      topics.consumers().remove(this);
+    }
+  }
+
+  public final KringleFuture<Void> ended() {
+    return calls.expose(outcome());
+  }
+
+  private synchronized CompletableFuture<Void> outcome() {
+    if (ended == null) {
+      ended = new CompletableFuture<>();
+    }
+    return ended;
+  }
+
+  /** Returns whether the handler could still be notified until now. */
+  private synchronized boolean markOver() {
+    boolean wasOver = isOver;
+    isOver = true;
+    return !wasOver;
   }
 
   private KringleFuture<Void> connect() {
@@ -110,12 +155,15 @@ abstract class LiveConsumer {
   private void connected(Connection connection) {
     current = connection;
     if (closed) {
-      var _ = disconnect();
+      var _ = release();
     }
   }
 
   /** Connects on a new stack. This may take a while, because the node must find its ring first. */
   final void reopen() {
+    if (ending != null) {
+      return;
+    }
     long startedAt = calls.nanos();
     connect()
         .onLoop()
@@ -152,23 +200,77 @@ abstract class LiveConsumer {
 
   /** Notifies the handler of the end, after the messages that are already queued. */
   final void end(KringleException reason) {
+    noteEnd(reason);
+    lane.execute(this::finish);
+  }
+
+  /** Ends before the queued messages, which lie beyond one that the handler cannot get. */
+  private void abort(KringleException reason) {
+    noteEnd(reason);
+    var _ = release();
+    lane.execute(this::finish);
+  }
+
+  /** Notifies the handler outside its lane, which a node that has failed no longer runs. */
+  final void nodeFailed(KringleException reason) {
+    noteEnd(reason);
+    closed = true;
+    topics.handlers().run(name, this::finish);
+  }
+
+  private synchronized void noteEnd(KringleException reason) {
+    if (!closed && ending == null) {
+      ending = reason;
+      LOG.warn("{} has ended: {}", name, reason.getMessage());
+    }
+  }
+
+  private void finish() {
+    closed = true;
     topics.consumers().remove(this);
-    lane.execute(() -> {
-      closed = true;
-      handler.ended(reason);
-    });
+    KringleException reason = ending;
+    try {
+      if (reason != null && markOver()) {
+        handler.ended(reason);
+      }
+    } finally {
+      completeEnded();
+    }
+  }
+
+  private void completeEnded() {
+    KringleException reason = ending;
+    if (reason == null) {
+      outcome().complete(null);
+    } else {
+      outcome().completeExceptionally(reason);
+    }
+  }
+
+  /** Ends without a call of the handler, because the application has stopped the node. */
+  final void nodeStopped() {
+    closed = true;
+    markOver();
+    completeEnded();
   }
 
   final KringleFuture<Void> disconnect() {
-    closed = true;
+    markOver();
+    KringleFuture<Void> released = release();
     topics.consumers().remove(this);
-    Connection ending = current;
+    completeEnded();
+    return released;
+  }
+
+  private KringleFuture<Void> release() {
+    closed = true;
+    Connection open = current;
     current = null;
-    return ending == null
+    return open == null
         ? calls.expose(CompletableFuture.completedFuture(null))
         : calls
             .<Boolean>cleanUp(
-                (stack, done) -> ending.close(stack, () -> done.accept(Result.ok(true))))
+                (stack, done) -> open.close(stack, () -> done.accept(Result.ok(true))))
             .onLoop()
             .thenApply(ended -> null);
   }
@@ -186,9 +288,22 @@ abstract class LiveConsumer {
     Handlers.call(
         () ->
             call(message(event), this::accept)
-                .whenComplete((value, failure) ->
-                    handled.accept(Optional.ofNullable(failure).map(this::rejection))),
+                .whenComplete((value, failure) -> handled(event, failure, handled)),
         error -> handled.accept(Optional.of(rejection(error))));
+  }
+
+  private void handled(
+      TopicOperations.Event event,
+      @Nullable Throwable failure,
+      Consumer<Optional<Rejection>> handled) {
+    if (failure != null
+        && ApiFailures.cause(failure) instanceof UndecodableMessageException undecodable
+        && undecodable.isAbout(event)
+        && !retries()
+        && !allowsGaps()) {
+      abort(undecodable);
+    }
+    handled.accept(Optional.ofNullable(failure).map(this::rejection));
   }
 
   /** Like {@link #handle}, for a notice of missed messages. A closed consumer ignores it. */
@@ -210,10 +325,17 @@ abstract class LiveConsumer {
 
   private void reported(
       MissedMessages gap, @Nullable Throwable failure, Consumer<Optional<Rejection>> handled) {
-    if (failure != null) {
+    if (failure == null) {
+      handled.accept(Optional.empty());
+    } else if (!(ApiFailures.cause(failure) instanceof MissedMessagesException unwanted)) {
       topics.handlers().failed(name, "the notice of " + gap, failure);
+      handled.accept(Optional.of(rejection(failure)));
+    } else if (allowsGaps()) {
+      handled.accept(Optional.empty());
+    } else {
+      abort(unwanted);
+      handled.accept(Optional.of(new Rejection(Rejection.Kind.DECLINED, "its member has ended")));
     }
-    handled.accept(Optional.ofNullable(failure).map(this::rejection));
   }
 
   // Justification: the result of the stage is never read.

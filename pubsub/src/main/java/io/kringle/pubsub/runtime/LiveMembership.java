@@ -72,6 +72,16 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
   }
 
   @Override
+  boolean allowsGaps() {
+    return options.allowsGaps();
+  }
+
+  @Override
+  boolean retries() {
+    return true;
+  }
+
+  @Override
   void drain() {
     isDraining = true;
   }

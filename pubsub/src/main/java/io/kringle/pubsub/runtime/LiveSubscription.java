@@ -80,16 +80,27 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
             result -> confirmed.accept(result.map(this::recordStartOffset)));
   }
 
-  /** Records the start offset. The subscriber is still notified of messages missed before it. */
+  /** Records the start offset, which lies before any messages that are missed already. */
   private Registration recordStartOffset(TopicOperations.Subscription subscription) {
     tracker.begin(subscription.settled() + 1);
-    first = first == 0 ? subscription.next() : first;
+    // A client that resumed beyond a gap would never hear of it.
+    first = first == 0 ? subscription.settled() + 1 : first;
     return subscription::cancel;
   }
 
   @Override
   boolean commitsOnClose() {
     return options.durable().isPresent();
+  }
+
+  @Override
+  boolean allowsGaps() {
+    return options.continuesAfterGap();
+  }
+
+  @Override
+  boolean retries() {
+    return retries.isPresent();
   }
 
   @Override
@@ -145,7 +156,8 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
         if (!tracker.isPast(end - 1)) {
           long from = tracker.skip(some.from(), end);
           MissedMessages gap = new MissedMessages(topic, from, end - from);
-          inOrder(retry -> report(gap, failure -> failure.ifPresent(any -> retry.run())));
+          inOrder(retry ->
+              report(gap, failure -> failure.filter(_ -> !isClosed()).ifPresent(_ -> retry.run())));
         }
       }
 

@@ -3,7 +3,6 @@ package io.kringle.pubsub.runtime;
 import io.kringle.GroupMembership;
 import io.kringle.GroupOptions;
 import io.kringle.Headers;
-import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleTopic;
 import io.kringle.PublishResult;
@@ -67,20 +66,12 @@ final class LiveTopic<M> implements KringleTopic<M> {
     try {
       return messages.read(message.payload());
     } catch (MalformedEntityException mismatch) {
-      throw new KringleException(
-          KringleException.Kind.INVALID,
-          "message "
-              + message.sequence()
-              + " of topic '"
-              + name
-              + "' is invalid: "
-              + mismatch.getMessage(),
-          mismatch);
+      throw new UndecodableMessageException(name, message.sequence(), mismatch);
     }
   }
 
   private TopicHandler reading(BiConsumer<M, TopicMessage> handler) {
     Objects.requireNonNull(handler, "the handler is null");
-    return message -> handler.accept(messages.read(message.payload()), message);
+    return message -> handler.accept(decode(message), message);
   }
 }

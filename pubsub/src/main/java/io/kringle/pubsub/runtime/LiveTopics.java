@@ -4,6 +4,7 @@ import io.kringle.AnycastOptions;
 import io.kringle.GroupMembership;
 import io.kringle.GroupOptions;
 import io.kringle.Headers;
+import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleTopic;
 import io.kringle.KringleTopics;
@@ -334,13 +335,21 @@ record LiveTopics(
   }
 
   /**
-   * Cancels the durable subscriptions before the node stops, which commits their offsets. Does not
-   * wait.
+   * Ends the consumers before the node stops. It cancels the durable subscriptions, which commits
+   * their offsets. Does not wait.
    */
   void leave() {
     List.copyOf(consumers).stream()
         .filter(LiveConsumer::commitsOnClose)
         .forEach(LiveConsumer::disconnect);
+    List.copyOf(consumers).forEach(LiveConsumer::nodeStopped);
+  }
+
+  void nodeFailed() {
+    var reason =
+        new KringleException(
+            KringleException.Kind.CLOSED, "the node has failed; Kringle.ended() gives the cause");
+    List.copyOf(consumers).forEach(each -> each.nodeFailed(reason));
   }
 
   void drain() {

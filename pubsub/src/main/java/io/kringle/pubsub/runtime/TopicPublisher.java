@@ -3,6 +3,7 @@ package io.kringle.pubsub.runtime;
 import io.kringle.KringleException;
 import io.kringle.KringleTopics;
 import io.kringle.MissedMessages;
+import io.kringle.MissedMessagesException;
 import io.kringle.SubscribeOptions;
 import io.kringle.TopicEvent;
 import io.kringle.TopicHandler;
@@ -51,6 +52,7 @@ record TopicPublisher(KringleTopics topics, String topic, SubscribeOptions optio
     private volatile Flow.@Nullable Subscriber<? super TopicEvent> subscriber;
     private volatile @Nullable Throwable failure;
     private volatile boolean isOver;
+    private volatile boolean isComplete;
 
     /** Whether the failure discards the queued events. */
     private volatile boolean isUrgent;
@@ -62,8 +64,19 @@ record TopicPublisher(KringleTopics topics, String topic, SubscribeOptions optio
     private void onOpened(TopicSubscription subscription, @Nullable Throwable refusal) {
       if (refusal == null) {
         opened.complete(subscription);
+        var _ = subscription.ended().onLoop().whenComplete((_, reason) -> onEnded(reason));
       } else {
         fail(ApiFailures.of(refusal), false);
+      }
+    }
+
+    /** A stopping node may not get to call {@link #ended}. */
+    private void onEnded(@Nullable Throwable reason) {
+      if (reason == null) {
+        isComplete = true;
+        signal();
+      } else if (failure == null) {
+        fail(ApiFailures.of(reason), false);
       }
     }
 
@@ -98,6 +111,9 @@ record TopicPublisher(KringleTopics topics, String topic, SubscribeOptions optio
 
     @Override
     public void missed(MissedMessages some) {
+      if (!options.continuesAfterGap()) {
+        throw new MissedMessagesException(some);
+      }
       put(some);
     }
 
@@ -136,7 +152,7 @@ record TopicPublisher(KringleTopics topics, String topic, SubscribeOptions optio
       boolean goesOn = true;
       while (goesOn && !isOver) {
         Throwable reason = failure;
-        if (reason != null && (isUrgent || waiting.isEmpty())) {
+        if ((reason != null || isComplete) && (isUrgent || waiting.isEmpty())) {
           end(reason);
         }
         goesOn = !isOver && demand.get() > 0 && next();
@@ -147,12 +163,14 @@ record TopicPublisher(KringleTopics topics, String topic, SubscribeOptions optio
       }
     }
 
-    private void end(Throwable reason) {
+    private void end(@Nullable Throwable reason) {
       Flow.Subscriber<? super TopicEvent> to = subscriber;
       isOver = true;
       release();
-      if (to != null) {
+      if (to != null && reason != null) {
         to.onError(reason);
+      } else if (to != null) {
+        to.onComplete();
       }
     }
 

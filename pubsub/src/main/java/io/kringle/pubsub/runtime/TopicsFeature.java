@@ -117,6 +117,11 @@ public final class TopicsFeature implements Feature {
     }
 
     @Override
+    public void failed() {
+      topics.nodeFailed();
+    }
+
+    @Override
     public CompletionStage<Void> drain() {
       topics.drain();
       return CompletableFuture.completedFuture(null);

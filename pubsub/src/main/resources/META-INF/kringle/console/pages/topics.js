@@ -62,7 +62,7 @@ function useTail(topic, from, isPaused) {
     }
     async function follow() {
       try {
-        for await (const event of events(path`/v1/topics/${topic}`, { from: tail.from }, stop.signal, MAX_CHARACTERS)) {
+        for await (const event of events(path`/v1/topics/${topic}`, { from: tail.from, 'allow-gaps': true }, stop.signal, MAX_CHARACTERS)) {
           // After a recovery or a restore, an id also names the topic's epoch.
           const last = event.id?.split('@')[0];
           const added = entry({ ...event, id: last });

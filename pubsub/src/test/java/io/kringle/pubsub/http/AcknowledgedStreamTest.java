@@ -143,7 +143,7 @@ class AcknowledgedStreamTest {
   @Test
   void groupRepeatsNoticeOfMissedMessagesUntilItIsAcknowledged()
       throws IOException, InterruptedException {
-    String path = "/v1/topics/readings?group=g";
+    String path = "/v1/topics/readings?group=g&allow-gaps";
     Retention keepsOne =
         new Retention(1, 1_000, Duration.ofMinutes(1), 100, Retention.WhenFull.DROP_OLDEST);
     Await.join(node.topics().setRetention("readings", keepsOne));

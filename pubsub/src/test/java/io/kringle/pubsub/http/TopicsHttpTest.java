@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Kringle;
+import io.kringle.Retention;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.fixtures.GatewayFixture;
+import io.kringle.http.model.HttpJson;
 import io.kringle.testkit.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -265,16 +268,54 @@ final class TopicsHttpTest extends GatewayFixture {
         send(at("/v1/topics/short/retention?items=2&age=5m").PUT(BodyPublishers.noBody()));
     assertThat(kept.statusCode()).isEqualTo(200);
     assertThat(json(kept).path("items").asInt()).isEqualTo(2);
-    assertThat(json(kept).path("bytes").asLong()).isEqualTo(64 << 20);
+    assertThat(json(kept).path("bytes").asLong()).isEqualTo(1L << 50);
     assertThat(json(kept).path("ageMillis").asLong()).isEqualTo(300_000);
     assertThat(first(at("/v1/topics/short?from=oldest"), 2))
         .isEqualTo("id: 3|event: message|data: three|");
-    assertThat(first(at("/v1/topics/short?from=1"), 2))
+    assertThat(first(at("/v1/topics/short?from=1&allow-gaps"), 0))
         .as("what is kept no more is told")
         .isEqualTo("id: 2|event: missed|data: {\"missed\":2,\"from\":1}|");
     for (String wrong : List.of("items=0", "items=x", "age=soon", "bytes=99999999999999999999")) {
       assertProblem(
           send(at("/v1/topics/short/retention?" + wrong).PUT(BodyPublishers.noBody())), 400);
+    }
+  }
+
+  private Retention retain(String topic, String query) throws IOException, InterruptedException {
+    HttpResponse<String> response =
+        send(at("/v1/topics/" + topic + "/retention" + query).PUT(BodyPublishers.noBody()));
+    assertThat(response.statusCode()).isEqualTo(200);
+    return HttpJson.read(response.body().getBytes(StandardCharsets.UTF_8), Retention.class);
+  }
+
+  @Test
+  void oneLimitLeavesNoOther() throws IOException, InterruptedException {
+    Duration week = Duration.ofDays(7);
+    assertThat(retain("week", "?age=7d")).isEqualTo(new Retention(1_000_000, 1L << 50, week));
+    assertThat(retain("week", "?bytes=5"))
+        .isEqualTo(new Retention(1_000_000, 5, Retention.MAX_AGE));
+    assertThat(retain("week", "?items=5")).isEqualTo(new Retention(5, 1L << 50, Retention.MAX_AGE));
+    assertThat(retain("week", "")).isEqualTo(Retention.DEFAULT);
+  }
+
+  @Test
+  void limitsAndQuotaAreSetIndependently() throws IOException, InterruptedException {
+    retain("month", "?age=30d");
+    assertThat(retain("month", "?backlog-bytes=5000000000").age()).hasDays(30);
+    assertThat(retain("month", "?when-full=drop-oldest").backlogBytes()).isEqualTo(5_000_000_000L);
+  }
+
+  @Test
+  void streamEndsAtAGapWithANamedError() throws IOException, InterruptedException {
+    retain("gone", "?items=1");
+    for (String text : List.of("one", "two", "three")) {
+      send(at("/v1/topics/gone").POST(BodyPublishers.ofString(text)));
+    }
+    for (String consumer : List.of("", "&durable=d&acknowledge=false")) {
+      assertThat(first(at("/v1/topics/gone?from=1" + consumer), 0))
+          .startsWith("event: ended|")
+          .contains(
+              "\"reconnect\":false", "urn:kringle:missed-messages", "\"missed\":2,\"from\":1");
     }
   }
 

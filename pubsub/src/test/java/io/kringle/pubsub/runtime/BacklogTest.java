@@ -268,7 +268,7 @@ final class BacklogTest {
     }
     ring.run(MINUTE);
 
-    get(topics.join(TOPIC, "billing", message -> {}, GroupOptions.DEFAULT));
+    get(topics.join(TOPIC, "billing", message -> {}, GroupOptions.DEFAULT.allowGaps()));
     ring.run(MINUTE);
 
     assertThat(retained()).as("the messages are past their retention").isZero();

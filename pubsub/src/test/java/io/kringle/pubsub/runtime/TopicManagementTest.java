@@ -153,7 +153,7 @@ final class TopicManagementTest {
     assertThat(status("news").bytes()).isEqualTo(1);
 
     List<TopicMessage> received = new ArrayList<>();
-    get(other.subscribe("news", received::add, OLDEST));
+    get(other.subscribe("news", received::add, OLDEST.allowGaps()));
     get(other.subscribe("news", received::add, SubscribeOptions.DEFAULT.durable("audit")));
     get(other.join("news", "mail", received::add, GroupOptions.DEFAULT));
     settle();

@@ -49,14 +49,13 @@ final class TypedTopicTest {
   }
 
   @Test
-  void deliversTypedMessagesAndSkipsUndecodableOnes() throws InterruptedException {
+  void deliversTypedMessagesAndSkipsUndecodableOnesIfGapsAreAllowed() throws InterruptedException {
     KringleTopic<Photo> photos = node.topics().topic("photos", Photo.class);
     BlockingQueue<Photo> received = new LinkedBlockingQueue<>();
     BlockingQueue<Long> numbers = new LinkedBlockingQueue<>();
-    join(photos.subscribe(received::add));
-    join(
-        photos.subscribe(
-            (photo, message) -> numbers.add(message.sequence()), SubscribeOptions.DEFAULT));
+    SubscribeOptions lenient = SubscribeOptions.DEFAULT.allowGaps();
+    join(photos.subscribe((photo, _) -> received.add(photo), lenient));
+    join(photos.subscribe((_, message) -> numbers.add(message.sequence()), lenient));
 
     join(photos.publish(new Photo("cat", 640)));
     publishText("photos", "no photo");

@@ -227,7 +227,7 @@ public final class Subscribers {
 
     @Override
     public long published() {
-      return Math.max(Math.max(lastAtStart, source.log().last()), next() - 1);
+      return Math.max(Math.max(lastAtStart, source.log().last()), cursor.next() - 1);
     }
 
     private int epoch() {
@@ -276,11 +276,6 @@ public final class Subscribers {
       cursor.close();
       stopWaiting();
       remove(this);
-    }
-
-    @Override
-    public long next() {
-      return cursor.next();
     }
 
     @Override

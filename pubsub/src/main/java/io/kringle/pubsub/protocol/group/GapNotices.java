@@ -39,7 +39,7 @@ final class GapNotices {
   /** Queues a gap until {@link #send}; {@code told} runs once a member's handler knows of it. */
   void add(long from, long count, Runnable told) {
     LOG.warn(
-        "{} skips {} messages from number {} on, because the topic has dropped or deleted them",
+        "{} has lost {} messages from number {} on, because the topic has dropped or deleted them",
         name,
         count,
         from);

@@ -172,7 +172,7 @@ public final class GroupDispatcher implements RelaySubscriber {
     } else {
       subscription = ok.value();
       if (isNew) {
-        progress.begin(ok.value().next() - 1);
+        progress.begin(ok.value().settled());
       }
       progress.aside().headMap(progress.low() + 1).values().forEach(pending::restore);
 

@@ -59,6 +59,9 @@ final class GroupMember implements Membership {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
+  /** Three seconds of retries. A client is also denied while it reconnects. */
+  private static final int MAX_DENIALS = 15;
+
   private final TopicsContext context;
   private final GroupName name;
   private final long number;
@@ -109,6 +112,7 @@ final class GroupMember implements Membership {
   private final List<Long> untold = new ArrayList<>();
 
   private long reports;
+  private int denials;
   private @Nullable Consumer<Result<Membership>> confirmed;
   private Timer timeout = Timer.NONE;
   private Timer next = Timer.NONE;
@@ -440,9 +444,18 @@ final class GroupMember implements Membership {
     } else if (answer instanceof Result.Failed<ReportAck> failed
         && deadline.endsWith(failed.failure())) {
       giveUp(failed.failure());
+      endIfDenied(failed.failure());
     }
     if (!hasEnded) {
       next = context.after(pause, this::report);
+    }
+  }
+
+  /** A member whose token was replaced by a weaker one would wait for messages for ever. */
+  private void endIfDenied(Failure failure) {
+    if (!hasEnded && failure.kind() == Failure.Kind.PERMISSION_DENIED && ++denials > MAX_DENIALS) {
+      end();
+      handler.ended(failure);
     }
   }
 
@@ -456,6 +469,7 @@ final class GroupMember implements Membership {
   }
 
   private void recorded(MemberReport report) {
+    denials = 0;
     report.declined().forEach(declined::remove);
     returned.removeAll(reportedFailures);
     reasons.keySet().removeAll(reportedFailures);
