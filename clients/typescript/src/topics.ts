@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { type Codec, type Content, contentOf, decode, encode, json } from "./codec.js";
+import { type Codec, type Content, contentOf, decode, encode, json, reasonOf } from "./codec.js";
 import { DeclineError, MissedMessagesError, NonRetryableError } from "./errors.js";
 import type { Event, EventStream } from "./events.js";
 import { Feed } from "./feed.js";
@@ -35,7 +35,10 @@ export interface ConsumeOptions extends WorkOptions {
   retryDelay?: number;
   /** How long a handler may take (30 000). */
   ackTimeout?: number;
-  /** Is told if the topic has dropped unread messages. By default that is logged. */
+  /**
+   * Is told if the topic has dropped unread messages, and the group then goes on. Without it, the worker ends with a
+   * MissedMessagesError.
+   */
   onMissed?: Handler<MissedMessagesError>;
 }
 
@@ -98,6 +101,15 @@ export class Subscription<T> extends Feed<Message<T>> {
 
   /** @internal */
   protected async advance(): Promise<Message<T> | undefined> {
+    try {
+      return await this.#nextMessage();
+    } catch (error) {
+      this.transport.logger.warn(`a subscription has ended: ${reasonOf(error)}`);
+      throw error;
+    }
+  }
+
+  async #nextMessage(): Promise<Message<T> | undefined> {
     this.#acknowledge();
     const event = await this.nextEvent();
     if (!event) return undefined;
@@ -156,7 +168,9 @@ export class Topic<T> {
   /** Returns every message from `start` on. */
   async subscribe({ start, durable, signal }: SubscribeOptions = {}): Promise<Subscription<T>> {
     const subscriber = durable === undefined ? undefined : randomUUID();
-    const path = this.#path + query({ from: start, durable, subscriber, heartbeats: durable !== undefined });
+    const heartbeats = durable !== undefined;
+    // The gap becomes an error here, so that the messages before it can still be acknowledged.
+    const path = this.#path + query({ from: start, durable, subscriber, heartbeats, "allow-gaps": true });
     return new Subscription(this.#transport, path, this.#codec).open(signal);
   }
 
@@ -165,8 +179,7 @@ export class Topic<T> {
    * once. A handler that throws gets the message again; a NonRetryableError makes it a dead letter.
    */
   async consume(group: string, handler: Handler<Message<T>>, options: ConsumeOptions = {}): Promise<Worker> {
-    const { concurrency = 1, onMissed = (gap) => this.#transport.logger.warn(`group ${group}: ${gap.message}`) } =
-      options;
+    const { concurrency = 1, onMissed } = options;
     const parameters = query({
       group,
       from: options.start,
@@ -175,12 +188,15 @@ export class Topic<T> {
       "retry-delay": duration(options.retryDelay),
       "ack-timeout": duration(options.ackTimeout),
       heartbeats: true,
+      "allow-gaps": onMissed !== undefined,
     });
     const job = (event: Event): Job => {
       const next = event.type === "missed" ? undefined : new Message(this.#codec, event);
+      // A node of version 0.6 goes on unasked.
+      if (!next && !onMissed) throw missed(event);
       return {
         delivery: next ?? new Delivery(json, Buffer.alloc(0), {}),
-        run: async () => (await (next ? handler(next) : onMissed(missed(event))), {}),
+        run: async () => (await (next ? handler(next) : onMissed!(missed(event))), {}),
         failed: (error) => (error instanceof NonRetryableError ? failure(error, { noRetry: true }) : undefined),
       };
     };

@@ -16,7 +16,7 @@ from ._feed import Feed
 from ._request import Request, duration, message_headers, query, read, segment
 from ._session import Result, Session
 from ._transport import Transport
-from .errors import DeclineError, MissedMessagesError, NonRetryableError
+from .errors import DeclineError, KringleError, MissedMessagesError, NonRetryableError, _of_gap
 from .workers import Delivery, Handler, Job, Rules, Worker, checked
 
 T = TypeVar("T")
@@ -59,7 +59,10 @@ class Subscription(Feed[Message[T]]):
     def __init__(self, transport: Transport, path: str, codec: Codec[T], start: Start, durable: str | None) -> None:
         super().__init__(transport)
         subscriber = None if durable is None else os.urandom(8).hex()
-        self._path = path + query(from_=start, durable=durable, subscriber=subscriber, heartbeats=durable is not None)
+        # The gap becomes an error here, so that the messages before it can still be acknowledged.
+        self._path = path + query(
+            from_=start, durable=durable, subscriber=subscriber, heartbeats=durable is not None, allow_gaps=True
+        )
         self._codec = codec
         self._position = ""
         self._session: Session | None = None
@@ -78,6 +81,13 @@ class Subscription(Feed[Message[T]]):
             self._session = Session(self._transport, stream, answers)
 
     async def __anext__(self) -> Message[T]:
+        try:
+            return await self._next_message()
+        except KringleError as failure:
+            log.error("a subscription has ended: %s", failure)
+            raise
+
+    async def _next_message(self) -> Message[T]:
         while True:
             self._acknowledge()
             if not (event := await self._next_event()):
@@ -85,7 +95,7 @@ class Subscription(Feed[Message[T]]):
             self._position = event.fields["id"]
             self._unacknowledged = _sequence(event)
             if event.type == "missed":
-                raise _missed(event)
+                raise _of_gap(event.json())
             message = Message(self._codec, event)
             if not self._is_repeated(message):
                 self._last = message
@@ -179,15 +189,19 @@ class Topic(Generic[T]):
 
         A handler that raises gets the message again after a back-off from ``retry_delay`` (0.5 s). After
         ``max_attempts`` (16) or a NonRetryableError, it becomes a dead letter. A handler has ``ack_timeout`` (30 s).
-        If the topic has dropped unread messages, ``on_missed`` is told; by default that is logged.
+        If the topic has dropped unread messages, ``on_missed`` is told and the group goes on. Without it, the worker
+        ends with MissedMessagesError.
         """
         checked(handler)
 
         def job(event: Event, _: Session) -> Job:
             if event.type != "missed":
                 return Job(Message(self._codec, event), handler, _acknowledged, _message_failed)
-            notify = on_missed or (lambda gap: log.warning("group %s: %s", group, gap))
-            return Job(Delivery(ANY, b"", {}), lambda _: notify(_missed(event)), _acknowledged, _message_failed)
+            gap = _of_gap(event.json())
+            if on_missed is None:
+                # A node of version 0.6 goes on unasked.
+                raise gap
+            return Job(Delivery(ANY, b"", {}), lambda _: on_missed(gap), _acknowledged, _message_failed)
 
         path = self._path + query(
             group=group,
@@ -197,6 +211,7 @@ class Topic(Generic[T]):
             retry_delay=duration(retry_delay),
             ack_timeout=duration(ack_timeout),
             heartbeats=True,
+            allow_gaps=on_missed is not None,
         )
         rules = Rules(is_interruptible=True, is_group=True)
         return await Worker(self._transport, path, concurrency, rules, job)._start()
@@ -237,16 +252,6 @@ class Topic(Generic[T]):
 def _sequence(event: Event) -> int:
     """After a recovery or a restore, an id also names the topic's epoch."""
     return int(event.fields["id"].partition("@")[0])
-
-
-def _missed(event: Event) -> MissedMessagesError:
-    gap = event.json()
-    return MissedMessagesError(
-        f"the topic has dropped {gap['missed']} unread messages from number {gap['from']}: "
-        "read faster, raise its retention, or use a durable subscription",
-        gap["from"],
-        gap["missed"],
-    )
 
 
 def _acknowledged(_: object) -> Result:
