@@ -12,8 +12,9 @@ import java.util.stream.LongStream;
 /**
  * Checks the deliveries to a simulated consumer group. Its members must acknowledge every message
  * published after the first member was confirmed, unless the topic is set to drop messages and a
- * member is told. A message is redelivered only if its acknowledgement did not arrive. {@linkplain
- * io.kringle.sim.FaultKind#POISON Poison} messages, and no others, must be dead-lettered once.
+ * member that has asked for gaps is told. A message is redelivered only if its acknowledgement did
+ * not arrive. {@linkplain io.kringle.sim.FaultKind#POISON Poison} messages, and no others, must be
+ * dead-lettered once.
  */
 final class ConsumerGroupChecker {
   private final TopicsChecker checker;

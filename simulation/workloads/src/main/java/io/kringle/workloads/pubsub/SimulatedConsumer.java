@@ -99,6 +99,7 @@ final class SimulatedConsumer {
   private final class Session implements TopicHandler {
     private final Application node;
     private Optional<GroupMembership> membership = Optional.empty();
+    private final boolean asksForGaps = TopicsChecker.drawAsksForGaps(context);
     private long stuckUntil;
     private boolean over;
 
@@ -131,12 +132,19 @@ final class SimulatedConsumer {
 
     @Override
     public void missed(MissedMessages gap) {
-      group.missed(gap);
+      if (asksForGaps) {
+        group.missed(gap);
+      } else {
+        TopicHandler.super.missed(gap);
+      }
     }
 
     @Override
     public void ended(KringleException reason) {
       over = true;
+      if (reason.kind() == KringleException.Kind.MISSED_MESSAGES) {
+        checker.endedByGap(!asksForGaps, "a member of " + group);
+      }
     }
 
     @Override

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * Checks the messages that one simulated subscription receives until its node stops. The
  * subscription must receive every sequence number from its first, once and in order. It may miss
- * messages that are no longer retained, if it is notified; a durable one only if the topic is set
- * to drop them.
+ * messages that are no longer retained, if it has asked for gaps and is notified; a durable one
+ * only if the topic is set to drop them. Any other subscription must end at a gap.
  */
 final class SubscriptionChecker implements TopicHandler {
   private static final Duration MIN_WORK = Duration.ofMillis(1);
@@ -38,6 +38,7 @@ final class SubscriptionChecker implements TopicHandler {
   private final Application node;
   private final NodeStack instance;
   private final boolean slow;
+  private final boolean asksForGaps;
   private final Set<Long> heard = new HashSet<>();
   private Optional<TopicSubscription> subscription = Optional.empty();
 
@@ -48,6 +49,7 @@ final class SubscriptionChecker implements TopicHandler {
   private long first;
   private long next;
   private long lastMissed;
+  private boolean hasMetGap;
   private boolean over;
 
   /**
@@ -103,6 +105,7 @@ final class SubscriptionChecker implements TopicHandler {
     this.node = node;
     instance = node.machine().stack();
     this.slow = slow;
+    asksForGaps = TopicsChecker.drawAsksForGaps(context);
   }
 
   /** Returns whether the subscription has not ended, and its process runs. */
@@ -203,6 +206,9 @@ final class SubscriptionChecker implements TopicHandler {
   @Override
   public void missed(MissedMessages missed) {
     whenConfirmed(() -> checkGap(missed));
+    if (!asksForGaps) {
+      TopicHandler.super.missed(missed);
+    }
   }
 
   private void checkGap(MissedMessages missed) {
@@ -223,16 +229,30 @@ final class SubscriptionChecker implements TopicHandler {
               place.topic, place.since, (number, text) -> number >= from && number <= lastMissed),
           this + ", although they were its backlog");
     }
-    got(missed.from(), lastMissed);
+    // Without this, each later message counts the gap as lost, also in a later durable
+    // subscription.
+    if (asksForGaps) {
+      got(missed.from(), lastMissed);
+    }
+    hasMetGap = true;
   }
 
   @Override
   public void ended(KringleException reason) {
+    if (reason.kind() == KringleException.Kind.MISSED_MESSAGES) {
+      whenConfirmed(this::endedByGap);
+      return;
+    }
     over = true;
     // A node that restarts within its process may be unable to subscribe again.
     if (!place.durable && node.isRunning() && node.machine().stack().equals(instance)) {
       context.fail(this + " was ended: " + reason);
     }
+  }
+
+  private void endedByGap() {
+    over = true;
+    checker.endedByGap(hasMetGap && !asksForGaps, toString());
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.kringle.workloads.pubsub;
 
 import io.kringle.sim.Figure;
 import io.kringle.sim.RunContext;
+import io.kringle.sim.fleet.RingContext;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,7 @@ final class TopicsChecker {
       Figure.total(
           "handled_twice",
           "non-idempotent anycasts that more subscribers handled than the sender allowed");
+  static final Figure ENDED_BY_GAP = Figure.total("ended_by_gap", "consumers that a gap has ended");
   static final Figure NO_ACCEPTOR =
       Figure.total("no_acceptor", "anycasts that no subscriber accepted");
   static final Figure HANDLED =
@@ -72,6 +74,7 @@ final class TopicsChecker {
           BEYOND_RETENTION,
           ANYCASTS,
           HANDLED_TWICE,
+          ENDED_BY_GAP,
           NO_ACCEPTOR,
           HANDLED,
           HANDLED_AGAIN,
@@ -239,6 +242,20 @@ final class TopicsChecker {
 
   void missedByGroup(long count) {
     context.count(GROUP_MISSED, count);
+  }
+
+  /**
+   * Decides whether a new consumer asks for gaps. After the faults all do, so that they catch up.
+   */
+  static boolean drawAsksForGaps(RingContext context) {
+    return context.haveFaultsEnded() || context.random().chance(0.5);
+  }
+
+  void endedByGap(boolean isExpected, String consumer) {
+    context.count(ENDED_BY_GAP, 1);
+    if (!isExpected) {
+      context.fail(consumer + " was ended by a gap that it had asked for, or that did not exist");
+    }
   }
 
   static final class Offered {
