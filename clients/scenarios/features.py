@@ -167,6 +167,18 @@ def dropped_messages_raise_an_error(t):
     equal([error["first"], error["count"], subscription.next().value], [sequences[0], 2, 2])
 
 
+def a_group_goes_on_after_a_gap_only_with_a_handler_for_it(t):
+    t.servers.call("PUT", f"/v1/topics/{t.name}/retention?items=1&backlog-bytes=1&when-full=drop-oldest")
+    topic, gaps = t.ring.topic(t.name), queue.Queue()
+    sequences = [topic.publish(number) for number in range(3)]
+    worker = topic.consume("g", lambda _: None, start=sequences[0])
+    with raises("MissedMessagesError") as error:
+        worker.wait()
+    equal([error["first"], error["count"]], [sequences[0], 2])
+    topic.consume("g", lambda _: None, on_missed=lambda _: gaps.put(True))
+    assert gaps.get(timeout=TIMEOUT)
+
+
 def groups_retry_failures_and_set_hopeless_messages_aside(t):
     topic, handled = t.ring.topic(t.name), queue.Queue()
 

@@ -1,5 +1,6 @@
 import { type Content, contentOf, json } from "./codec.js";
 import * as errors from "./errors.js";
+import type { Long } from "./request.js";
 
 type ErrorClass = typeof errors.KringleError;
 
@@ -50,8 +51,14 @@ export function errorOfProblem(status: number, problem: Problem): errors.Kringle
 }
 
 /** Converts the last event of a stream that must not be reopened. */
-export function errorOfEnding(ended: { reason: string; type?: string }): errors.KringleError {
+export function errorOfEnding(ended: {
+  reason: string;
+  type?: string;
+  from?: Long;
+  missed?: Long;
+}): errors.KringleError {
   const kind = kindOf(ended);
+  if (kind === "missed-messages") return new errors.MissedMessagesError(BigInt(ended.from!), BigInt(ended.missed!));
   return new (BY_KIND.get(kind) ?? errors.ClosedError)(`the ring has ended the stream: ${ended.reason}`, kind);
 }
 

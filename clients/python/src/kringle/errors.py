@@ -167,4 +167,15 @@ def _of_problem(status: int, problem: dict[str, Any]) -> KringleError:
 def _of_ending(ended: dict[str, Any]) -> KringleError:
     """Converts the last event of a stream that must not be reopened."""
     kind = _kind(ended)
+    if kind == "missed-messages":
+        return _of_gap(ended)
     return _BY_KIND.get(kind, ClosedError)(f"the ring has ended the stream: {ended['reason']}", kind)
+
+
+def _of_gap(gap: dict[str, Any]) -> MissedMessagesError:
+    return MissedMessagesError(
+        f"the topic has dropped {gap['missed']} unread messages from number {gap['from']}: "
+        "read faster, raise its retention, or use a durable subscription",
+        gap["from"],
+        gap["missed"],
+    )

@@ -64,7 +64,11 @@ public class KringleException extends RuntimeException implements Cloneable {
     /** A disk or a disk quota is full. Nothing was stored. */
     NO_SPACE,
     /** The access token of this client does not permit the operation, which had no effect. */
-    PERMISSION_DENIED
+    PERMISSION_DENIED,
+    /**
+     * A subscriber cannot get every message. The exception is a {@link MissedMessagesException}.
+     */
+    MISSED_MESSAGES
   }
 
   /** Creates an exception with a one-line message that gives the reason. */

@@ -259,6 +259,17 @@ class CommandsOnARealNodeTest {
     assertThat(output("flood", "hello", "--json")).contains("\"sequence\":2");
   }
 
+  @Test
+  void subscriberFailsAtAGapInATopicWithOneLimit() {
+    assertThat(output("topic", "retain", "brief", "--items", "1"))
+        .startsWith("retention: 1 messages\n");
+    assertThat(run("publish", "brief", "one")).isEqualTo(Exit.DONE);
+    assertThat(run("publish", "brief", "two")).isEqualTo(Exit.DONE);
+
+    assertThat(output(Exit.FAILED, "subscribe", "brief", "--from", "1")).isEmpty();
+    assertThat(err.toString()).contains("1 unread messages from number 1");
+  }
+
   /** The topic of dead letters is one like any other, so the test can put some there. */
   @Test
   void deadLettersAreListedALineEachAndPublishedAgain() throws IOException, InterruptedException {

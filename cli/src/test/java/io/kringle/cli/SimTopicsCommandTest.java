@@ -48,6 +48,7 @@ class SimTopicsCommandTest {
             "beyond_retention",
             "anycasts",
             "handled_twice",
+            "ended_by_gap",
             "no_acceptor",
             "group_handled",
             "group_handled_again",

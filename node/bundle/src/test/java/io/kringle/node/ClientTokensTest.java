@@ -54,9 +54,12 @@ class ClientTokensTest {
           .asString(UTF_8)
           .isEqualTo(first.id());
 
+      var subscription = Await.join(first.topics().subscribe("news", _ -> {}));
+
       Files.writeString(file, ring.token(Role.ADMIN));
       ring.revoke(token);
 
+      assertThatThrownBy(() -> Await.join(subscription.ended())).hasMessageContaining("failed");
       for (Kringle client : List.of(first, second)) {
         assertThatThrownBy(() -> Await.join(client.ended())).hasMessageContaining("was revoked");
         assertThatThrownBy(() -> Await.join(client.store().get("key")))

@@ -17,6 +17,7 @@ import io.kringle.KringleException.Kind;
 import io.kringle.KringleFuture;
 import io.kringle.KringleService;
 import io.kringle.MissedMessages;
+import io.kringle.Retention;
 import io.kringle.ServiceException;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
@@ -166,8 +167,18 @@ final class KringleActorsTest {
   }
 
   @Test
-  void messageOfAnotherTypeIsSkipped() throws InterruptedException {
-    subscribe("news", FEW.buffer(1, 1_000));
+  void gapEndsASubscriptionThatDoesNotAllowGaps() throws InterruptedException {
+    join(node.topics().setRetention("news", Retention.ofItems(1)));
+    publish("news", 3);
+    subscribe("news", FEW.from(new Start.After(0)));
+
+    KringleException reason = ((TopicDelivery.Ended<?>) Await.next(told)).reason();
+    assertThat(reason.kind()).isEqualTo(Kind.MISSED_MESSAGES);
+  }
+
+  @Test
+  void messageOfAnotherTypeIsSkippedIfGapsAreAllowed() throws InterruptedException {
+    subscribe("news", FEW.buffer(1, 1_000).allowGaps());
     join(node.topics().publish("news", "no order"));
     publish("news", 1);
 

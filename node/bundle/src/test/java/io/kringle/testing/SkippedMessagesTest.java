@@ -54,9 +54,9 @@ final class SkippedMessagesTest {
 
     Logs.flush();
     assertThat(log.list)
-        .singleElement()
         .extracting(ILoggingEvent::getFormattedMessage)
-        .asString()
-        .contains("skips 15 messages from number 1 on");
+        .satisfiesExactly(
+            line -> assertThat(line).contains("has lost 15 messages from number 1 on"),
+            line -> assertThat(line).contains("a member of 'all' of 'news' has ended"));
   }
 }

@@ -4,6 +4,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleTopic;
 import io.kringle.MissedMessages;
+import io.kringle.MissedMessagesException;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.TopicSubscription;
@@ -16,12 +17,18 @@ final class ActorSubscription<M> implements TopicHandler, TopicSubscription {
   private final KringleTopic<M> topic;
   private final Consumer<TopicDelivery<M>> actor;
   private final ActorScope scope;
+  private final boolean allowsGaps;
   private final CompletableFuture<TopicSubscription> confirmed = new CompletableFuture<>();
 
-  ActorSubscription(KringleTopic<M> topic, Consumer<TopicDelivery<M>> actor, ActorScope scope) {
+  ActorSubscription(
+      KringleTopic<M> topic,
+      Consumer<TopicDelivery<M>> actor,
+      ActorScope scope,
+      boolean allowsGaps) {
     this.topic = topic;
     this.actor = actor;
     this.scope = scope;
+    this.allowsGaps = allowsGaps;
   }
 
   /** Takes over the node's subscription, and cancels it if the actor has stopped meanwhile. */
@@ -47,6 +54,9 @@ final class ActorSubscription<M> implements TopicHandler, TopicSubscription {
 
   @Override
   public void missed(MissedMessages messages) {
+    if (!allowsGaps) {
+      throw new MissedMessagesException(messages);
+    }
     actor.accept(new TopicDelivery.Missed<>(messages));
   }
 
@@ -54,6 +64,11 @@ final class ActorSubscription<M> implements TopicHandler, TopicSubscription {
   public void ended(KringleException reason) {
     scope.remove(this);
     actor.accept(new TopicDelivery.Ended<>(reason));
+  }
+
+  @Override
+  public KringleFuture<Void> ended() {
+    return confirmed.join().ended();
   }
 
   @Override

@@ -50,8 +50,9 @@ public final class KringleActors<T> {
 
   /**
    * Subscribes the actor to a topic. The actor acknowledges each message through {@link
-   * TopicDelivery.Message#done}, so the buffer of the options bounds its mailbox. A message that
-   * cannot be deserialized is logged and skipped.
+   * TopicDelivery.Message#done}, so the buffer of the options bounds its mailbox. A gap, or a
+   * message that cannot be deserialized, ends the subscription unless the options {@linkplain
+   * SubscribeOptions#allowGaps allow gaps}.
    *
    * @return a stage that completes when the subscription is confirmed
    */
@@ -62,7 +63,10 @@ public final class KringleActors<T> {
       Function<TopicDelivery<M>, T> adapter) {
     ActorSubscription<M> subscription =
         new ActorSubscription<>(
-            node.topics().topic(topic, type), event -> tell(() -> adapter.apply(event)), scope);
+            node.topics().topic(topic, type),
+            event -> tell(() -> adapter.apply(event)),
+            scope,
+            options.continuesAfterGap());
     return node.topics().subscribe(topic, subscription, options).thenApply(subscription::confirm);
   }
 

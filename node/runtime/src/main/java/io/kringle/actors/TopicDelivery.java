@@ -20,7 +20,7 @@ public sealed interface TopicDelivery<M> {
    */
   record Message<M>(M value, long sequence, Runnable done) implements TopicDelivery<M> {}
 
-  /** A range of messages that the actor will not receive. */
+  /** A range of messages that the actor will not receive, if its options allow gaps. */
   record Missed<M>(MissedMessages messages) implements TopicDelivery<M> {}
 
   /** Signals that the subscription ended without being cancelled. No further events follow. */

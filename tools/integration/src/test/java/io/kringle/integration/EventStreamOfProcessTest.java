@@ -81,7 +81,7 @@ class EventStreamOfProcessTest {
       slow.setSoTimeout(Await.millis());
       slow.getOutputStream()
           .write(
-              "GET /v1/topics/large HTTP/1.1\r\nHost: localhost\r\n\r\n"
+              "GET /v1/topics/large?allow-gaps HTTP/1.1\r\nHost: localhost\r\n\r\n"
                   .getBytes(StandardCharsets.UTF_8));
       BufferedReader events =
           new BufferedReader(

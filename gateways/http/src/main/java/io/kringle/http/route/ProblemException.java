@@ -81,6 +81,7 @@ public final class ProblemException extends RuntimeException {
       case PERMISSION_DENIED -> 403;
       case NOT_FOUND, NO_ACCEPTOR, NO_SERVICE -> 404;
       case NOT_A_NUMBER, OVERFLOW, NOT_HELD -> 409;
+      case MISSED_MESSAGES -> 410;
       case FENCED -> 412;
       case CORRUPT, SERVICE_ERROR -> 422;
       case NO_SPACE -> 507;

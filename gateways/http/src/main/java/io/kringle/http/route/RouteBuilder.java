@@ -115,7 +115,7 @@ public final class RouteBuilder {
   public RouteBuilder events(String gauge, Map<String, Body> types) {
     streamGauge = Optional.of(gauge);
     events = new TreeMap<>(types);
-    events.put(EndedJson.TYPE, Body.json(EndedJson.class));
+    events.putIfAbsent(EndedJson.TYPE, Body.json(EndedJson.class));
     return returns(Body.EVENTS, 200);
   }
 

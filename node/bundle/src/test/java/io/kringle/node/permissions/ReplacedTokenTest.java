@@ -4,7 +4,9 @@ import static io.kringle.common.access.Role.READ;
 import static io.kringle.common.access.Role.WORK;
 import static io.kringle.node.permissions.GuardedRing.grant;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.TopicHandler;
@@ -64,6 +66,22 @@ class ReplacedTokenTest {
     assertThat(endings).hasSize(1);
     assertThat(endings.get(0).kind()).isEqualTo(KringleException.Kind.PERMISSION_DENIED);
     assertThat(endings.get(0)).hasMessageContaining("'own-', not 'secret'");
+  }
+
+  @Test
+  void aMembershipEndsOnlyIfTheNewTokenDoesNotPermitIt() {
+    Kringle worker = ring.client(grant(WORK, ""));
+    var member = ring.get(worker.topics().join(TOPIC, "all", _ -> {}, GroupOptions.DEFAULT));
+    ring.setGrant(worker, Grant.NOTHING);
+    ring.run(SOON);
+    ring.setGrant(worker, grant(WORK, TOPIC));
+    ring.run(SOON);
+    assertThat(member.ended().toCompletableFuture()).isNotDone();
+
+    ring.setGrant(worker, grant(READ, ""));
+
+    assertThatThrownBy(() -> ring.get(member.ended()))
+        .hasFieldOrPropertyWithValue("kind", KringleException.Kind.PERMISSION_DENIED);
   }
 
   @Test
