@@ -8,11 +8,12 @@ import java.time.Duration;
  * The settings of task queues, below {@code kringle.tasks}.
  *
  * @param workerLease how long a worker may be silent before its attempts count as lost
- * @param retention how long finished and dead tasks are retained
- * @param maxRetained the maximum number of finished tasks, and of dead tasks, in a partition
+ * @param retention how long the outcomes of finished tasks are retained
+ * @param maxRetained the maximum number of outcomes in a partition
+ * @param maxDead the number of dead tasks at which a partition refuses new tasks
  */
 public record TasksConfig(
-    Duration workerLease, Duration retention, int maxRetained, Backoff backoff) {
+    Duration workerLease, Duration retention, int maxRetained, int maxDead, Backoff backoff) {
   /** Leaves time for a long poll of a worker, and for a retry of it. */
   public static final Duration MIN_LEASE = Duration.ofSeconds(4);
 
@@ -27,6 +28,7 @@ public record TasksConfig(
         workerLease);
     SettingRules.requireTime("retention", retention);
     SettingRules.requireBetween("max-retained", maxRetained, 1, MAX_RETAINED);
+    SettingRules.requireBetween("max-dead", maxDead, 1, Integer.MAX_VALUE);
   }
 
   /** The exponential back-off between the attempts of a task. */

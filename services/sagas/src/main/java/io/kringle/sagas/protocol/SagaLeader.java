@@ -89,12 +89,14 @@ final class SagaLeader implements ServiceState {
               describe(known.get()) + " was started with a different input; use another id");
     }
     if (table.unfinished() >= config.maxUnfinished()) {
+      int stuck = table.count(SagaState.STUCK);
       return Result.failed(
           Failure.Kind.OVERLOADED,
           table.unfinished()
               + " sagas named '"
               + start.name()
-              + "' are unfinished (kringle.sagas.max-unfinished); retry later");
+              + "' are unfinished (kringle.sagas.max-unfinished); "
+              + (stuck == 0 ? "retry later" : "retry or skip the " + stuck + " stuck ones"));
     }
     return store(SagaRecord.of(start, now()), table.withInput(start.id(), start.input()));
   }

@@ -19,6 +19,7 @@ import io.kringle.sagas.messages.SagaQueues;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.protocol.Tasks;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -48,9 +49,12 @@ public final class Sagas implements Layer {
   /** An ended task matters only until its supervisor has seen it. */
   private static final int RETAINED_TASKS = 1_000;
 
+  private static final Duration TASK_RETENTION = Duration.ofMinutes(10);
+
   private static final int MAX_LISTED_NAMES = 200;
 
   private final ServiceHost node;
+  private final int maxUnfinished;
   private final Tasks tasks;
   private final SagaClient client;
   private final OutcomeWaits waits;
@@ -59,13 +63,18 @@ public final class Sagas implements Layer {
 
   public Sagas(ServiceHost node, SagasConfig config, TasksConfig queues) {
     this.node = node;
+    this.maxUnfinished = config.maxUnfinished();
     this.tasks =
         Tasks.isolated(
             node,
             SagaQueues.KIND,
             "sagas",
             new TasksConfig(
-                queues.workerLease(), queues.retention(), RETAINED_TASKS, queues.backoff()));
+                queues.workerLease(),
+                TASK_RETENTION,
+                RETAINED_TASKS,
+                Integer.MAX_VALUE,
+                queues.backoff()));
     this.leaders =
         ReplicatedService.of(
                 SagaClient.KIND,
@@ -141,14 +150,24 @@ public final class Sagas implements Layer {
     List<String> stuck =
         tables()
             .filter(table -> table.count(SagaState.STUCK) > 0)
-            .map(table ->
-                "sagas named '"
-                    + table.name()
-                    + "' are stuck: see 'saga list --state stuck', then 'saga retry' or 'saga"
-                    + " skip'")
+            .map(this::describeStuck)
             .toList();
     tasks.reportHandlers(report);
     report.actions(Finding.SAGA_STUCK, stuck, "saga list --state stuck");
+  }
+
+  private String describeStuck(SagaTable table) {
+    String quota =
+        2 * table.count(SagaState.STUCK) < maxUnfinished
+            ? ""
+            : ", and take half or more of the "
+                + maxUnfinished
+                + " places for unfinished sagas, without which no saga starts";
+    return "sagas named '"
+        + table.name()
+        + "' are stuck"
+        + quota
+        + ": see 'saga list --state stuck', then 'saga retry' or 'saga skip'";
   }
 
   @Override

@@ -20,6 +20,9 @@ import java.util.TreeSet;
 final class QueueStats {
   private static final long OVERDUE_MILLIS = Duration.ofSeconds(30).toMillis();
 
+  private static final String REMEDY =
+      ": see 'task list --state dead', then 'task retry' or 'task remove'";
+
   private QueueStats() {}
 
   static QueueStatus sum(String queue, List<TaskCounts> partitions) {
@@ -66,20 +69,36 @@ final class QueueStats {
   }
 
   /** Reports the conditions that last until someone acts. */
-  static void health(List<Partition> partitions, HealthReport report) {
+  static void health(List<Partition> partitions, int maxDead, HealthReport report) {
+    Set<String> nearQuota = new TreeSet<>();
     Set<String> dead = new TreeSet<>();
     Set<String> idle = new TreeSet<>();
     for (Partition each : partitions) {
       TaskCounts counts = each.counts();
       String queue = "queue '" + each.queue() + "' has ";
-      if (counts.dead() > 0) {
-        dead.add(
-            queue + "dead tasks: see 'task list --state dead', then 'task retry' or 'task remove'");
+      if (counts.dead() >= maxDead) {
+        nearQuota.add(
+            queue
+                + "reached its quota of "
+                + maxDead
+                + " dead tasks, and refuses new tasks"
+                + REMEDY);
+      } else if (2 * counts.dead() >= maxDead) {
+        nearQuota.add(
+            queue
+                + "used half or more of its quota of "
+                + maxDead
+                + " dead tasks, at which it refuses new tasks"
+                + REMEDY);
+      } else if (counts.dead() > 0) {
+        dead.add(queue + "dead tasks" + REMEDY);
       }
       if (counts.oldest() > OVERDUE_MILLIS && counts.nodes().isEmpty() && !counts.isPaused()) {
         idle.add(queue + "due tasks but no workers: start one, or pause the queue");
       }
     }
+    // Apart from the others, so that the limit of similar lines cannot hide them.
+    report.actions(Finding.TASKS_DEAD, List.copyOf(nearQuota), "queue list");
     report.actions(Finding.TASKS_DEAD, List.copyOf(dead), "queue list");
     report.actions(Finding.TASKS_WITHOUT_WORKERS, List.copyOf(idle), "queue list");
   }

@@ -76,6 +76,7 @@ public final class Tasks implements Layer {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private final ServiceHost node;
+  private final TasksConfig config;
   private final Producer producer;
   private final PartitionClient requests;
 
@@ -90,11 +91,12 @@ public final class Tasks implements Layer {
   private final ReplicatedService<PartitionLeader> leaders;
 
   public Tasks(ServiceHost node, TasksConfig config) {
-    this(node, PartitionLeader.service(Partitions.KIND, config));
+    this(node, config, PartitionLeader.service(Partitions.KIND, config));
   }
 
-  private Tasks(ServiceHost node, ServiceBuilder<PartitionLeader> service) {
+  private Tasks(ServiceHost node, TasksConfig config, ServiceBuilder<PartitionLeader> service) {
     this.node = node;
+    this.config = config;
     this.leaders = service.start(node);
     this.requests = new PartitionClient(node.world(), leaders.client());
     this.producer = new Producer(requests);
@@ -105,7 +107,8 @@ public final class Tasks implements Layer {
    * kind, so they share no names with the application's queues.
    *
    * <p>Their tasks continue work that was already accepted, so they are not rejected as new data
-   * when space is low. The feature must bound their number.
+   * when space is low. The feature must bound their number. No person sees their dead tasks, so
+   * those are removed after the retention time.
    *
    * @param owner names the feature in messages
    */
@@ -113,6 +116,7 @@ public final class Tasks implements Layer {
       ServiceHost node, CollectionKind kind, String owner, TasksConfig config) {
     return new Tasks(
         node,
+        config,
         PartitionLeader.service(kind, config)
             .admitAll()
             .describedAs(items -> new SuspendedPartition(items).describe() + " of " + owner));
@@ -329,7 +333,7 @@ public final class Tasks implements Layer {
 
   @Override
   public void health(HealthReport report) {
-    QueueStats.health(leaders.map(QueueStats.Partition::of), report);
+    QueueStats.health(leaders.map(QueueStats.Partition::of), config.maxDead(), report);
     reportHandlers(report);
   }
 

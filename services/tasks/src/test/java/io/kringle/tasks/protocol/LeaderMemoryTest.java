@@ -174,7 +174,8 @@ final class LeaderMemoryTest {
   void droppedCachesKeepTheOrderOfTasksAndTheNumberOfOutcomes() {
     queue =
         start(
-            new TasksConfig(CONFIG.workerLease(), CONFIG.retention(), 300, CONFIG.backoff()),
+            new TasksConfig(
+                CONFIG.workerLease(), CONFIG.retention(), 300, CONFIG.maxDead(), CONFIG.backoff()),
             48 << 10);
     List<String> bodies = IntStream.range(0, 600).mapToObj(i -> "task " + i).toList();
     List<String> ids =

@@ -188,7 +188,11 @@ final class OrderTest {
             5,
             4,
             new TasksConfig(
-                defaults.workerLease(), defaults.retention(), 1_000, defaults.backoff()));
+                defaults.workerLease(),
+                defaults.retention(),
+                1_000,
+                defaults.maxDead(),
+                defaults.backoff()));
     var tasks =
         numbers(1_002).stream()
             .map(body -> queue.node(0).enqueue(body, TaskOptions.DEFAULT))

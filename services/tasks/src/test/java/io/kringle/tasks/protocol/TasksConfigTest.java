@@ -17,7 +17,7 @@ class TasksConfigTest {
 
   private final QueueFixture queue =
       new QueueFixture(
-          3, 4, new TasksConfig(Duration.ofSeconds(20), Duration.ofSeconds(30), 2, BACKOFF));
+          3, 4, new TasksConfig(Duration.ofSeconds(20), Duration.ofSeconds(30), 2, 100, BACKOFF));
 
   private Duration firstRetryDelay() {
     return Duration.ofNanos(queue.begun.get(1) - queue.begun.get(0));

@@ -37,11 +37,18 @@ final class BulkJobs {
 
   /** The work of one job in one term. */
   interface Batches {
-    /** Proposes the next change with the job's progress. After a failure, the call is retried. */
+    /**
+     * Proposes the next change with the job's progress, or reads on. After a failure, the call is
+     * retried.
+     */
     Optional<Failure> next(QueueItem.Job job);
 
     /** Makes the dry run of {@link #next}. */
     void prefetch();
+
+    default long heapBytes() {
+      return 0;
+    }
 
     /** Returns whether work that this job waits for has responded since the last call. */
     default boolean isProgressingElsewhere() {
@@ -121,8 +128,25 @@ final class BulkJobs {
     }
   }
 
+  /** Removes the tasks that died up to a time, unless another job is running. */
+  void removeDeadUntil(long time) {
+    if (time >= 0 && !partition.dead.isEmpty() && partition.job().isDone()) {
+      // If the change is rejected, the next sweep repeats it.
+      begin(0, BulkAction.REMOVE_DEAD, time, partition.metadata());
+    }
+  }
+
+  long heapBytes() {
+    return batches.map(Batches::heapBytes).orElse(0L);
+  }
+
   private Optional<Failure> begin(long id, BulkAction action, QueueItem.Metadata metadata) {
     long cutoff = action == BulkAction.PURGE ? partition.sequence() : partition.now();
+    return begin(id, action, cutoff, metadata);
+  }
+
+  private Optional<Failure> begin(
+      long id, BulkAction action, long cutoff, QueueItem.Metadata metadata) {
     CollectionView.WriteBatch draft = partition.items.batch();
     draft.put(PartitionKeys.JOB, partition.job().next(id, action, cutoff));
     Optional<Failure> refused = partition.change(draft, metadata);
@@ -141,7 +165,7 @@ final class BulkJobs {
     batches =
         Optional.of(
             switch (job.action()) {
-              case RETRY_DEAD, REMOVE_DEAD -> new DeadTaskJob(partition, completer, job);
+              case RETRY_DEAD, REMOVE_DEAD -> new DeadTaskJob(partition, completer);
               case PURGE -> new PurgeJob(partition, job);
               case DELETE -> new DeletionJob(partition);
             });

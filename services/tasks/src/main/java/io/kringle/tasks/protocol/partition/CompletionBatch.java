@@ -14,7 +14,6 @@ import io.kringle.tasks.protocol.partition.PartitionState.Attempt;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,7 +33,7 @@ final class CompletionBatch {
   final CollectionView.WriteBatch draft;
   private final PartitionState partition;
   private final RetentionQueue outcomes;
-  private final RetentionQueue dead;
+
   private final DispatchLimiter limiter;
   private final long now;
 
@@ -46,18 +45,17 @@ final class CompletionBatch {
   private final Deque<Attempt> restored = new ArrayDeque<>();
 
   private final List<RetentionQueue.Entry> newOutcomes = new ArrayList<>();
-  private final List<RetentionQueue.Entry> newDead = new ArrayList<>();
-  private final Set<String> removedDead = new HashSet<>();
+  private final List<String> newDead = new ArrayList<>();
+  private final List<String> removedDead = new ArrayList<>();
 
   /** The change in the number of open tasks. */
   private int open;
 
   private long restoredBytes;
 
-  CompletionBatch(PartitionState partition, RetentionQueue outcomes, RetentionQueue dead) {
+  CompletionBatch(PartitionState partition, RetentionQueue outcomes) {
     this.partition = partition;
     this.outcomes = outcomes;
-    this.dead = dead;
     this.draft = partition.items.batch();
     this.limiter = new DispatchLimiter(partition);
     this.now = partition.now();
@@ -134,10 +132,9 @@ final class CompletionBatch {
       leave(task, claim.position());
       open--;
       PartitionKeys.unique(task.task()).ifPresent(draft::remove);
-      TaskItem.DeadMarker marker = new TaskItem.DeadMarker(now, claim.token());
-      draft.put(PartitionKeys.DEAD + task.id(), marker);
+      draft.put(PartitionKeys.DEAD + task.id(), new TaskItem.DeadMarker(now, claim.token()));
       draft.put(PartitionKeys.DEAD_TASK + task.id(), task);
-      newDead.add(RetentionQueue.Entry.ofDead(task.id(), marker));
+      newDead.add(task.id());
       return;
     }
 
@@ -238,7 +235,7 @@ final class CompletionBatch {
   private void eraseDead(String id) {
     draft.remove(PartitionKeys.DEAD + id);
     draft.remove(PartitionKeys.DEAD_TASK + id);
-    removedDead.add(PartitionKeys.DEAD + id);
+    removedDead.add(id);
   }
 
   private void endAttempt(String id) {
@@ -302,17 +299,16 @@ final class CompletionBatch {
   /** Proposes the batch as one log entry. Returns the failure if the leader rejects it. */
   Optional<Failure> propose() {
     outcomes.evict(draft, newOutcomes.size(), now);
-    dead.evict(draft, newDead.size(), now);
     Optional<Failure> refusal = draft.isEmpty() ? Optional.empty() : partition.change(draft, open);
     if (refusal.isEmpty()) {
       endedAttempts.forEach(partition::ended);
       vacatedPositions.forEach(partition.fairQueue::remove);
       queued.forEach(partition.fairQueue::add);
-      dead.removeAll(removedDead);
       partition.requeues += queued.size() + restored.size();
       restored.forEach(attempt -> partition.fairQueue.restore(attempt.position(), attempt.task()));
       outcomes.apply(draft, newOutcomes);
-      dead.apply(draft, newDead);
+      newDead.forEach(id -> partition.dead.changed(id, 1));
+      removedDead.forEach(id -> partition.dead.changed(id, -1));
     }
     return refusal;
   }

@@ -1,6 +1,7 @@
 package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Deduplication;
+import io.kringle.common.Failure;
 import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.replication.OutboxPosition;
@@ -49,6 +50,11 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
           OutboxPosition.InBatch.find(request.positions(), accepted.size())
               .map(position -> once(position, now, draft, add))
               .orElseGet(() -> key == null ? add.get() : once(key, now, draft, add)));
+    }
+    // The repetition of an accepted task adds nothing, and still gets its id.
+    Optional<Failure> full = partition.dead.refusal();
+    if (full.isPresent() && added[0] > 0) {
+      return Result.failed(full.get());
     }
     Result<TaskMessage.EnqueueResponse> result =
         partition.change(

@@ -78,7 +78,7 @@ public final class PartitionLeader implements ServiceState {
     this.dispatcher = new TaskDispatcher(partition);
     this.completer = new TaskCompleter(partition);
     this.enqueues = new EnqueueHandler(partition, completer);
-    this.queries = new TaskQueries(partition, dispatcher, completer);
+    this.queries = new TaskQueries(partition, dispatcher);
     this.schedules = new ScheduleRunner(partition, queries, completer);
     this.jobs = new BulkJobs(partition, completer, this::dispatch);
     this.expiry = new ExpirySweep(partition);
@@ -179,7 +179,8 @@ public final class PartitionLeader implements ServiceState {
         + partition.heapBytes()
         + dispatcher.heapBytes()
         + completer.heapBytes()
-        + schedules.heapBytes();
+        + schedules.heapBytes()
+        + jobs.heapBytes();
   }
 
   @Override
@@ -198,7 +199,7 @@ public final class PartitionLeader implements ServiceState {
   public boolean isIdle() {
     return !isInUse()
         && partition.metadata().open() == 0
-        && completer.dead().size() == 0
+        && partition.dead.isEmpty()
         && partition.job().isDone()
         && !expiry.isRunning();
   }
@@ -206,6 +207,9 @@ public final class PartitionLeader implements ServiceState {
   @Override
   public void sweep() {
     expiry.begin();
+    if (partition.isIsolated()) {
+      jobs.removeDeadUntil(partition.now() - partition.config.retention().toMillis());
+    }
   }
 
   /** Any open task counts: its delay, back-off, expiry and age all go by the arc's clock. */
@@ -230,6 +234,12 @@ public final class PartitionLeader implements ServiceState {
       // A worker keeps even an empty partition in memory.
       return partition.context.tokens().refusal();
     }
+    if (request instanceof QueueMessage.CountTasks && !partition.dead.isCounted()) {
+      return Optional.of(
+          Failure.of(
+              Failure.Kind.UNAVAILABLE,
+              "the queue's leader is still counting its dead tasks; try again"));
+    }
     return conflictsWithJob(request) ? Optional.of(partition.busy()) : Optional.empty();
   }
 
@@ -253,12 +263,7 @@ public final class PartitionLeader implements ServiceState {
         completer.prefetchRetention(0);
       }
       case TaskMessage.FindTask find -> partition.prefetchDrop(find.id());
-      case QueueMessage.StartJob start -> {
-        items.item(PartitionKeys.JOB);
-        if (start.action() == BulkAction.RETRY_DEAD || start.action() == BulkAction.REMOVE_DEAD) {
-          completer.dead().prefetchIds();
-        }
-      }
+      case QueueMessage.StartJob _ -> items.item(PartitionKeys.JOB);
       case TaskMessage.ListTasks list -> queries.prefetch(list);
       default -> schedules.prefetch(request);
     }

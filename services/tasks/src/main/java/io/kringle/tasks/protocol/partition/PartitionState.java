@@ -3,6 +3,7 @@ package io.kringle.tasks.protocol.partition;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.ServiceContext;
@@ -48,6 +49,7 @@ final class PartitionState implements TenantQueue.Source {
   final FairQueue fairQueue = new FairQueue(this);
   final RunTimeEstimate runTime = new RunTimeEstimate();
   final Lanes lanes;
+  final DeadTasks dead;
   final WorkerNames workerNames;
 
   /** When each of the latest open {@linkplain LostWork#isCulprit culprits} lost a worker, by id. */
@@ -106,6 +108,7 @@ final class PartitionState implements TenantQueue.Source {
     this.items = context.items();
     this.discovery = new QueueDiscovery(items, fairQueue, context.newLoader(), onLoaded);
     this.lanes = new Lanes(items);
+    this.dead = new DeadTasks(context, config.maxDead());
     this.workerNames = new WorkerNames(context.host().identities());
 
     items
@@ -132,8 +135,8 @@ final class PartitionState implements TenantQueue.Source {
             items
                 .find(TaskItem.OpenTask.class, PartitionKeys.TASK + claim.item().position())
                 .ifPresent(lanes::prefetch));
-    List.of(PartitionKeys.OUTCOME, PartitionKeys.DEAD, PartitionKeys.SCHEDULE)
-        .forEach(items::prefetchAll);
+    List.of(PartitionKeys.OUTCOME, PartitionKeys.SCHEDULE).forEach(items::prefetchAll);
+    DeadTasks.page(items, PartitionKeys.DEAD);
     List.of(PartitionKeys.JOB, PartitionKeys.START_LOG).forEach(context.stored()::get);
     if (items
         .find(QueueItem.Metadata.class, PartitionKeys.METADATA)
@@ -205,6 +208,11 @@ final class PartitionState implements TenantQueue.Source {
   @Override
   public int queueCount() {
     return fairQueue.size();
+  }
+
+  /** Returns whether the queue belongs to another feature, so that no person sees its tasks. */
+  boolean isIsolated() {
+    return !CollectionKind.of(context.id()).equals(Partitions.KIND);
   }
 
   QueueItem.Metadata metadata() {

@@ -55,7 +55,10 @@ final class ScheduleRunner {
   private final TaskCompleter completer;
   private final NavigableMap<String, Entry> byName = new TreeMap<>();
 
-  /** The schedules that were due but waiting for their previous task at the last tick. */
+  /**
+   * The schedules that were due at the last tick, but waited for their previous task or for the
+   * removal of dead tasks.
+   */
   private final Set<String> held = new TreeSet<>();
 
   /** No schedule was planned at a later time of day. That of earlier leaders is unknown. */
@@ -154,6 +157,10 @@ final class ScheduleRunner {
     }
     followClock();
     List<Entry> due = active().filter(known -> known.item().next() <= now(known.times())).toList();
+    if (partition.dead.refusal().isPresent()) {
+      due.forEach(known -> held.add(known.item().name()));
+      return;
+    }
     if (!due.isEmpty() && !loader.isLoaded(() -> prefetchDue(due), () -> {})) {
       return;
     }

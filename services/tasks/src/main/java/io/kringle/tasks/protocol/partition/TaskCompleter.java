@@ -21,25 +21,16 @@ final class TaskCompleter {
 
   private final PartitionState partition;
   private final RetentionQueue outcomes;
-  private final RetentionQueue dead;
   private final ItemLoader loader;
 
   TaskCompleter(PartitionState partition) {
     this.partition = partition;
     this.loader = partition.context.newLoader();
-    this.outcomes =
-        new RetentionQueue(
-            partition,
-            TaskItem.TaskOutcome.class,
-            PartitionKeys.OUTCOME,
-            RetentionQueue.Entry::ofOutcome);
-    this.dead =
-        new RetentionQueue(
-            partition, TaskItem.DeadMarker.class, PartitionKeys.DEAD, RetentionQueue.Entry::ofDead);
+    this.outcomes = new RetentionQueue(partition);
   }
 
   CompletionBatch newBatch() {
-    return new CompletionBatch(partition, outcomes, dead);
+    return new CompletionBatch(partition, outcomes);
   }
 
   /** Proposes a transition for each item, in as few batches as fit. Stops at a rejected batch. */
@@ -78,7 +69,6 @@ final class TaskCompleter {
   /** Makes the dry run of the evictions of a batch that ends some tasks. */
   void prefetchRetention(int added) {
     outcomes.prefetch(added);
-    dead.prefetch(added);
   }
 
   /** Records a worker's results. After a rejection, the worker reports all of them again. */
@@ -186,19 +176,14 @@ final class TaskCompleter {
   }
 
   long heapBytes() {
-    return outcomes.heapBytes() + dead.heapBytes();
+    return outcomes.heapBytes();
   }
 
   long cachedBytes() {
-    return outcomes.cachedBytes() + dead.cachedBytes();
+    return outcomes.cachedBytes();
   }
 
   void dropCached() {
     outcomes.dropCache();
-    dead.dropCache();
-  }
-
-  RetentionQueue dead() {
-    return dead;
   }
 }

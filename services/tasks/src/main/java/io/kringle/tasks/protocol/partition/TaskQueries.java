@@ -3,6 +3,7 @@ package io.kringle.tasks.protocol.partition;
 import io.kringle.KringleQueue;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.node.spi.Envelope;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.tasks.messages.QueueMessage;
@@ -18,7 +19,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** Reports the status of the tasks in a queue partition, and why they are waiting. */
-record TaskQueries(PartitionState partition, TaskDispatcher dispatch, TaskCompleter completer) {
+record TaskQueries(PartitionState partition, TaskDispatcher dispatch) {
 
   /** Appended to a key, gives a lower bound for the keys after it. */
   private static final String NEXT = "0";
@@ -27,7 +28,7 @@ record TaskQueries(PartitionState partition, TaskDispatcher dispatch, TaskComple
     return new QueueMessage.TaskCounts(
         partition.metadata().open(),
         partition.attempts.size(),
-        completer.dead().size(),
+        partition.dead.count(),
         dispatch.nodes(),
         Math.max(0, -partition.fairQueue.untilDue().orElse(0L)),
         partition.metadata().isPaused(),
@@ -165,6 +166,10 @@ record TaskQueries(PartitionState partition, TaskDispatcher dispatch, TaskComple
       return schedule.isPaused()
           ? "the schedule is paused"
           : "the schedule has no further occurrences";
+    }
+    Optional<Failure> full = partition.dead.refusal();
+    if (full.isPresent()) {
+      return full.get().message();
     }
     String last = schedule.lastTask();
     return Optional.of(last)
