@@ -46,7 +46,7 @@ final class QueueFixture {
     return performer(node, how, Duration.ofMillis(1));
   }
 
-  private TaskPerformer performer(
+  TaskPerformer performer(
       Cluster.Node node, Function<Run, Optional<Outcome>> how, Duration runTime) {
     return new TaskPerformer() {
       @Override

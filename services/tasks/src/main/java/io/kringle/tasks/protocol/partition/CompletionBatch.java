@@ -197,6 +197,16 @@ final class CompletionBatch {
     return dropped.isPresent();
   }
 
+  /** Expires a waiting task, given with its item key. */
+  void expire(CollectionView.Found<OpenTask> stored) {
+    if (stored.key().startsWith(PartitionKeys.TASK)) {
+      leave(stored.item(), stored.key().substring(1));
+    } else {
+      Lanes.remove(draft, stored);
+    }
+    finish(stored.item(), TaskState.EXPIRED, 0, 0, TaskCompleter.EXPIRED_REASON, Optional.empty());
+  }
+
   /** Returns the id of the task that now holds the unique key of a dead task, if any. */
   Optional<String> conflictingTask(String deadId) {
     return partition
@@ -216,7 +226,7 @@ final class CompletionBatch {
     eraseDead(id);
     open++;
     PartitionKeys.unique(task.task()).ifPresent(key -> draft.put(key, new TaskItem.Pointer(id)));
-    if (partition.lanes.enter(draft, task)) {
+    if (partition.enterLane(draft, task)) {
       requeue(task, now);
     }
     return true;
@@ -303,9 +313,9 @@ final class CompletionBatch {
     if (refusal.isEmpty()) {
       endedAttempts.forEach(partition::ended);
       vacatedPositions.forEach(partition.fairQueue::remove);
-      queued.forEach(partition.fairQueue::add);
+      queued.forEach(partition::addWaiting);
       partition.requeues += queued.size() + restored.size();
-      restored.forEach(attempt -> partition.fairQueue.restore(attempt.position(), attempt.task()));
+      restored.forEach(attempt -> partition.restoreWaiting(attempt.position(), attempt.task()));
       outcomes.apply(draft, newOutcomes);
       newDead.forEach(id -> partition.dead.changed(id, 1));
       removedDead.forEach(id -> partition.dead.changed(id, -1));

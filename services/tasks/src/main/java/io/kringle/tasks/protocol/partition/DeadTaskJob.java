@@ -29,7 +29,7 @@ final class DeadTaskJob implements BulkJobs.Batches {
   private static final int DEATH_BYTES = 144;
 
   /** A round takes up to this fraction of the leader's memory. */
-  private static final int MEMORY_DIVISOR = 8;
+  private static final int MEMORY_DIVISOR = 16;
 
   private static final Comparator<Death> OLDEST_FIRST =
       Comparator.comparingLong(Death::at).thenComparing(Death::id);

@@ -60,7 +60,7 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
         partition.change(
             draft, partition.metadata().plusOpen(added[0]), new TaskMessage.Enqueued(accepted));
     if (result.isOk()) {
-      waiting.forEach(partition.fairQueue::add);
+      waiting.forEach(partition::addWaiting);
     }
     return result;
   }
@@ -106,9 +106,9 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
         request.tasks().stream().flatMap(task -> lateKeyHolder(task).stream()).toList());
   }
 
-  /** Releases the unique key of an expired task, even if the queue has no workers. */
+  /** Releases the unique key of an expired task that {@link TaskExpiry} has not reached yet. */
   private void expireKeyHolder(TaskMessage.NewTask task) {
-    lateKeyHolder(task).ifPresent(id -> completer.expired(List.of(id)));
+    lateKeyHolder(task).ifPresent(completer::expire);
   }
 
   private Optional<String> lateKeyHolder(TaskMessage.NewTask task) {
@@ -141,7 +141,7 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
     long expires = task.expireAfter() == 0 ? 0 : due + task.expireAfter();
     OpenTask fresh = OpenTask.fresh(position, task, expires, partition.wallClock());
     unique.ifPresent(key -> draft.put(key, new Pointer(position)));
-    if (partition.lanes.enter(draft, fresh)) {
+    if (partition.enterLane(draft, fresh)) {
       draft.put(PartitionKeys.TASK + position, fresh);
       waiting.put(position, fresh);
     }

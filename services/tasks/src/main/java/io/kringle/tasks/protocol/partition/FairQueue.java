@@ -149,6 +149,22 @@ final class FairQueue {
         .ifPresent(queue -> queue.remove(position));
   }
 
+  /**
+   * Makes {@link #untilDue} exact again after tasks were removed that only the disk held, and
+   * forgets the empty tenant queues. Returns false if that has to wait for the disk.
+   */
+  boolean refresh() {
+    boolean isExact = !isDiscovering();
+    for (Deque<TenantQueue> queues : turns) {
+      for (TenantQueue queue : queues) {
+        isExact = isExact && (queue.from().filter(this::isDue).isEmpty() || queue.findFirst());
+      }
+      queues.removeIf(queue -> queue.from().isEmpty());
+    }
+    byName.values().removeIf(queue -> queue.from().isEmpty());
+    return isExact;
+  }
+
   /** Removes the next task; empty if none is due, or the queue {@linkplain #isStalled stalls}. */
   Optional<CollectionView.Found<TaskItem.OpenTask>> next() {
     isStalled = isDiscovering();

@@ -17,7 +17,7 @@ import java.util.Optional;
  * running; its followers are stored in arrival order, where no worker can get them. The change that
  * ends the head promotes the next task.
  *
- * <p>A change ends at most one task of a lane: the head, or a follower that is cancelled alone.
+ * <p>A change ends either the head of a lane or some of its followers, never both.
  */
 record Lanes(CollectionView items) {
 
@@ -50,22 +50,23 @@ record Lanes(CollectionView items) {
     }
   }
 
-  /** Adds a task to its lane, if any. Returns false if it becomes a follower. */
-  boolean enter(WriteBatch draft, OpenTask task) {
+  /** Adds a task to its lane, if any. Returns its key if it becomes a follower. */
+  Optional<String> enter(WriteBatch draft, OpenTask task) {
     if (task.task().lane().isEmpty()) {
-      return true;
+      return Optional.empty();
     }
     String lane = PartitionKeys.LANE + name(task);
     Optional<Lane> known = items.find(Lane.class, lane, draft);
     draft.put(lane, known.map(Lane::longer).orElseGet(() -> Lane.of(task.id())));
-    if (known.isPresent()) {
-      long number = known.get().next();
-      String followerKey =
-          PartitionKeys.FOLLOWER + name(task) + String.format(Locale.ROOT, "%016x", number);
-      draft.put(followerKey, task);
-      draft.put(PartitionKeys.FOLLOWER_POINTER + task.id(), new Pointer(followerKey));
+    if (known.isEmpty()) {
+      return Optional.empty();
     }
-    return known.isEmpty();
+    long number = known.get().next();
+    String followerKey =
+        PartitionKeys.FOLLOWER + name(task) + String.format(Locale.ROOT, "%016x", number);
+    draft.put(followerKey, task);
+    draft.put(PartitionKeys.FOLLOWER_POINTER + task.id(), new Pointer(followerKey));
+    return Optional.of(followerKey);
   }
 
   /** Removes the head of a lane, and returns the promoted task, if any. */

@@ -65,6 +65,7 @@ public final class PartitionLeader implements ServiceState {
   private final TaskQueries queries;
   private final BulkJobs jobs;
   private final ExpirySweep expiry;
+  private final TaskExpiry deadlines;
 
   private final Alarm nextTick;
 
@@ -74,7 +75,7 @@ public final class PartitionLeader implements ServiceState {
   private PartitionLeader(ServiceContext context, TasksConfig config, PartitionClocks clocks) {
     this.nextTick = new Alarm(context, this::tick);
     this.nextDispatch = new Alarm(context, this::dispatch);
-    this.partition = new PartitionState(context, config, clocks, this::dispatch);
+    this.partition = new PartitionState(context, config, clocks, this::dispatch, this::watch);
     this.dispatcher = new TaskDispatcher(partition);
     this.completer = new TaskCompleter(partition);
     this.enqueues = new EnqueueHandler(partition, completer);
@@ -82,6 +83,8 @@ public final class PartitionLeader implements ServiceState {
     this.schedules = new ScheduleRunner(partition, queries, completer);
     this.jobs = new BulkJobs(partition, completer, this::dispatch);
     this.expiry = new ExpirySweep(partition);
+    this.deadlines = new TaskExpiry(partition, completer);
+    deadlines.begin();
     scheduleTick();
   }
 
@@ -180,7 +183,8 @@ public final class PartitionLeader implements ServiceState {
         + dispatcher.heapBytes()
         + completer.heapBytes()
         + schedules.heapBytes()
-        + jobs.heapBytes();
+        + jobs.heapBytes()
+        + deadlines.heapBytes();
   }
 
   @Override
@@ -207,6 +211,7 @@ public final class PartitionLeader implements ServiceState {
   @Override
   public void sweep() {
     expiry.begin();
+    completer.evictOld();
     if (partition.isIsolated()) {
       jobs.removeDeadUntil(partition.now() - partition.config.retention().toMillis());
     }
@@ -343,14 +348,23 @@ public final class PartitionLeader implements ServiceState {
     return partition.metadata().queue();
   }
 
+  private void watch(String key, TaskItem.OpenTask task) {
+    deadlines.watch(key, task);
+  }
+
   private void dispatch() {
     if (!dispatcher.hasWorkers()) {
       return;
     }
     boolean mayBegin = !partition.isSuspended();
-    if (mayBegin && !dispatcher.dispatch(completer::expireDequeued, completer::postpone)) {
+    Optional<Duration> retry =
+        mayBegin
+            ? dispatcher.dispatch(
+                late -> watch(PartitionKeys.TASK + late.key(), late.item()), completer::postpone)
+            : Optional.empty();
+    if (retry.isPresent()) {
       // Polls stay open until then, or workers would poll again without a pause.
-      nextDispatch.within(RETRY_DELAY);
+      nextDispatch.within(retry.get());
       return;
     }
     dispatcher.replyToRemaining();

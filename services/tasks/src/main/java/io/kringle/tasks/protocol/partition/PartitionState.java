@@ -21,13 +21,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 
 /**
  * A leader's view of its queue partition: stored items, waiting tasks and running attempts. {@link
  * EnqueueHandler}, {@link TaskDispatcher} and {@link TaskCompleter} make the decisions.
  *
  * <p>Invariant: an open task is stored at its position, and is either in {@link #attempts} or in
- * the fair queue, never both. A follower in a lane is in neither.
+ * the fair queue, never both. A follower in a lane is in neither, nor is a late task that the
+ * dispatcher has passed over.
  */
 final class PartitionState implements TenantQueue.Source {
   /** Beyond this number of tenant queues, further tenants share queues, and so their turns. */
@@ -74,6 +76,7 @@ final class PartitionState implements TenantQueue.Source {
   private final PartitionClocks.Clock clock;
   private final ItemLoader loader;
   private final Runnable onLoaded;
+  private final BiConsumer<String, TaskItem.OpenTask> onWaiting;
   private final QueueDiscovery discovery;
 
   /** A running task and its claim. */
@@ -98,9 +101,15 @@ final class PartitionState implements TenantQueue.Source {
    * Loads the running attempts, and begins to discover the tenant queues.
    *
    * @param onLoaded runs when waiting tasks have been loaded from disk
+   * @param onWaiting receives each task that begins to wait, with its item key
    */
   PartitionState(
-      ServiceContext context, TasksConfig config, PartitionClocks clocks, Runnable onLoaded) {
+      ServiceContext context,
+      TasksConfig config,
+      PartitionClocks clocks,
+      Runnable onLoaded,
+      BiConsumer<String, TaskItem.OpenTask> onWaiting) {
+    this.onWaiting = onWaiting;
     this.loader = context.newLoader();
     this.onLoaded = onLoaded;
     this.config = config;
@@ -315,8 +324,11 @@ final class PartitionState implements TenantQueue.Source {
     if (task.expires() == 0 || task.attempt() != 0) {
       return Optional.empty();
     }
+    // A dead task that was retried has a new deadline, even if its lane gives it its first
+    // position.
+    boolean isRetried = task.history().ended() != 0;
     return Optional.of(
-        PartitionKeys.isByDate(position)
+        PartitionKeys.isByDate(position) && !isRetried
             ? untilDue(position) + task.task().expireAfter()
             : task.expires() - now());
   }
@@ -341,6 +353,25 @@ final class PartitionState implements TenantQueue.Source {
         .copy()
         .or(() -> taskAt(running.position()))
         .map(task -> new Attempt(task, running.claim()));
+  }
+
+  /** Adds a stored or proposed task to the fair queue. */
+  void addWaiting(String position, TaskItem.OpenTask task) {
+    fairQueue.add(position, task);
+    onWaiting.accept(PartitionKeys.TASK + position, task);
+  }
+
+  /** Returns the task of an attempt to its place in the fair queue. */
+  void restoreWaiting(String position, TaskItem.OpenTask task) {
+    fairQueue.restore(position, task);
+    onWaiting.accept(PartitionKeys.TASK + position, task);
+  }
+
+  /** Adds a task to its lane, if any. Returns false if it becomes a follower. */
+  boolean enterLane(CollectionView.WriteBatch draft, TaskItem.OpenTask task) {
+    Optional<String> followerKey = lanes.enter(draft, task);
+    followerKey.ifPresent(key -> onWaiting.accept(key, task));
+    return followerKey.isEmpty();
   }
 
   void begun(Attempt attempt) {

@@ -47,7 +47,7 @@ final class PurgeJob implements BulkJobs.Batches {
       return refusal;
     }
     batch.positions.forEach(partition.fairQueue::remove);
-    batch.promoted.forEach(partition.fairQueue::add);
+    batch.promoted.forEach(partition::addWaiting);
     cursor = isAtEnd ? PartitionKeys.TASK : batch.from;
     laneCursor = batch.lastOfLane;
     if (isAtEnd) {

@@ -239,7 +239,7 @@ final class ScheduleRunner {
   private boolean unblock(ScheduleState item) {
     String task = item.lastTask();
     return isLate(task)
-        ? completer.expired(List.of(task))
+        ? completer.expire(task)
         : !isBlockedByLaterDate(item) || completer.makeDue(task);
   }
 
@@ -379,7 +379,7 @@ final class ScheduleRunner {
       boolean isAccepted = partition.change(draft, fresh.size()).isEmpty();
       if (isAccepted) {
         index(later, times);
-        fresh.forEach(partition.fairQueue::add);
+        fresh.forEach(partition::addWaiting);
       }
       return isAccepted;
     }

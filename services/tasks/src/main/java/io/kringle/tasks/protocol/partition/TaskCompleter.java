@@ -7,6 +7,7 @@ import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -66,9 +67,12 @@ final class TaskCompleter {
     }
   }
 
-  /** Makes the dry run of the evictions of a batch that ends some tasks. */
+  /** Makes the dry run of a batch that ends some tasks, apart from those tasks. */
   void prefetchRetention(int added) {
     outcomes.prefetch(added);
+    if (partition.metadata().limits().isPresent()) {
+      partition.context.stored().get(PartitionKeys.START_LOG);
+    }
   }
 
   /** Records a worker's results. After a rejection, the worker reports all of them again. */
@@ -95,16 +99,12 @@ final class TaskCompleter {
     }
   }
 
-  /** Expires tasks that have left the fair queue. Returns false if they are back in it. */
-  boolean expireDequeued(List<CollectionView.Found<TaskItem.OpenTask>> tasks) {
-    List<String> ids = tasks.stream().map(task -> task.item().id()).toList();
-    if (loader.isLoaded(() -> prefetchDrops(ids), () -> {})) {
-      return expired(ids);
-    }
-    for (int i = tasks.size() - 1; i >= 0; i--) {
-      partition.fairQueue.restore(tasks.get(i).key(), tasks.get(i).item());
-    }
-    return false;
+  /**
+   * Expires waiting tasks, given with their item keys: either all are followers in lanes, or none
+   * is. Returns false if that is rejected.
+   */
+  boolean expireStored(List<CollectionView.Found<TaskItem.OpenTask>> tasks) {
+    return proposeAll(tasks, CompletionBatch::expire).isEmpty();
   }
 
   /** Postpones a task that has left the fair queue, or returns it there if that is rejected. */
@@ -125,19 +125,21 @@ final class TaskCompleter {
     return proposeAll(found, CompletionBatch::postpone).isEmpty();
   }
 
-  /** Expires tasks, at most one per lane. If that is rejected, requeues them and returns false. */
-  boolean expired(List<String> ids) {
-    if (proposeAll(ids, (batch, id) -> batch.drop(id, TaskState.EXPIRED, EXPIRED_REASON))
-        .isEmpty()) {
-      return true;
+  /** Expires a waiting task. Returns false if that is rejected. */
+  boolean expire(String id) {
+    CompletionBatch batch = newBatch();
+    batch.drop(id, TaskState.EXPIRED, EXPIRED_REASON);
+    return batch.propose().isEmpty();
+  }
+
+  /** Removes the outcomes that are too old, which an idle queue would otherwise keep. */
+  void evictOld() {
+    if (!partition.isDeleting() && loader.isLoaded(() -> prefetchRetention(0), this::evictOld)) {
+      CompletionBatch batch = newBatch();
+      if (batch.propose().isEmpty() && !batch.draft.isEmpty()) {
+        partition.items.whenCommitted(() -> partition.context.after(Duration.ZERO, this::evictOld));
+      }
     }
-    for (String id : ids) {
-      partition
-          .positionOf(id)
-          .ifPresent(
-              at -> partition.taskAt(at).ifPresent(task -> partition.fairQueue.add(at, task)));
-    }
-    return false;
   }
 
   /** Cancels a task or retries a dead one. A repeated request gets the same response. */

@@ -46,10 +46,15 @@ final class TaskDispatcher {
   /** No further task starts while the uncommitted attempts have more bytes than this. */
   private static final int MAX_PROMISED_BYTES = 4 << 20;
 
+  /** One call passes over at most this many expired tasks. */
+  private static final int MAX_LATE = 2_048;
+
   /** The assumed heap of a worker with its poll, and of each token that the poll lists. */
   private static final int WORKER_BYTES = 1_024;
 
   private static final int TOKEN_BYTES = 64;
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
   private final PartitionState partition;
   private final Map<Long, Worker> workers = new LinkedHashMap<>();
@@ -317,18 +322,20 @@ final class TaskDispatcher {
   /**
    * Assigns due tasks to the workers with the most free slots, in batches if tasks are short.
    *
-   * @param expired expires the given tasks, and returns whether that succeeded
+   * <p>It only passes over expired tasks, so that no task waits for their removal.
+   *
+   * @param expired takes an expired task that has left the fair queue
    * @param postpone takes a suspect for which each free worker already has another
-   * @return false if the call should be retried soon
+   * @return the delay after which the call must be repeated; empty if it has done all it can
    */
-  boolean dispatch(
-      Predicate<List<CollectionView.Found<TaskItem.OpenTask>>> expired,
+  Optional<Duration> dispatch(
+      Consumer<CollectionView.Found<TaskItem.OpenTask>> expired,
       Consumer<CollectionView.Found<TaskItem.OpenTask>> postpone) {
     Map<Worker, List<PartitionState.Attempt>> given = new LinkedHashMap<>();
     CollectionView.WriteBatch draft = partition.items.batch();
     boolean isStalled = false;
     Optional<CollectionView.Found<TaskItem.OpenTask>> blocked = Optional.empty();
-    List<CollectionView.Found<TaskItem.OpenTask>> late = new ArrayList<>();
+    int late = 0;
     List<PartitionState.Attempt> dispatched = new ArrayList<>();
     int together = partition.runTime.batchSize();
     DispatchLimiter limiter = new DispatchLimiter(partition);
@@ -337,7 +344,7 @@ final class TaskDispatcher {
     while (free.isPresent()
         && dispatched.size() < maxCount
         && allPromisedBytes <= MAX_PROMISED_BYTES
-        && late.size() < TaskMessage.MAX_TASKS) {
+        && late < MAX_LATE) {
       Optional<CollectionView.Found<TaskItem.OpenTask>> next = partition.fairQueue.next();
       if (next.isEmpty()) {
         isStalled = partition.fairQueue.isStalled();
@@ -345,7 +352,8 @@ final class TaskDispatcher {
       }
       TaskItem.OpenTask task = next.get().item();
       if (partition.isLate(next.get().key(), task)) {
-        late.add(next.get());
+        expired.accept(next.get());
+        late++;
         continue;
       }
       Worker worker =
@@ -369,13 +377,10 @@ final class TaskDispatcher {
     limiter.record(dispatched.size(), draft);
     boolean isDone = draft.isEmpty() || propose(draft, dispatched, given);
     blocked.ifPresent(postpone);
-    boolean areOver = late.isEmpty() || expired.test(late);
-    return isDone
-        && blocked.isEmpty()
-        && !isStalled
-        && areOver
-        && late.isEmpty()
-        && allPromisedBytes <= MAX_PROMISED_BYTES;
+    if (!isDone || blocked.isPresent() || isStalled || allPromisedBytes > MAX_PROMISED_BYTES) {
+      return Optional.of(RETRY_DELAY);
+    }
+    return late == MAX_LATE ? Optional.of(Duration.ZERO) : Optional.empty();
   }
 
   private TaskItem.Claim claim(

@@ -114,7 +114,7 @@ record TaskQueries(PartitionState partition, TaskDispatcher dispatch) {
   private TaskMessage.TaskInfo open(String position, TaskItem.OpenTask task) {
     PartitionState.Running attempt = partition.attempts.get(task.id());
     if (attempt == null && partition.isLate(position, task)) {
-      // Without a worker, the expiry is committed only when another task needs the unique key.
+      // The expiry is not committed yet.
       return info(task, TaskState.EXPIRED, 0, TaskCompleter.EXPIRED_REASON).withoutBody();
     }
     return attempt == null

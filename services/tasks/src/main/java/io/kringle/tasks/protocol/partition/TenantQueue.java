@@ -123,6 +123,14 @@ final class TenantQueue {
     return from();
   }
 
+  /** Makes {@link #from} exact. Returns false if that has to wait for the disk. */
+  boolean findFirst() {
+    if (next.isEmpty()) {
+      first();
+    }
+    return !next.isEmpty() || beyond.isEmpty();
+  }
+
   /** Returns whether {@link #poll} need not wait for the disk, after a call of {@link #first}. */
   boolean isFirstLoaded() {
     return !next.isEmpty()
