@@ -283,7 +283,8 @@ def tasks_succeed_retry_or_die_as_their_handler_says(t):
     early, hopeless, large, odd = (_ended(tasks, each) for each in ids)
     equal([early["state"], early["attempt"], early["result"]], ["done", 2, b'{"a":"b"}'])
     equal([hopeless["state"], hopeless["attempt"], hopeless["reason"]], ["dead", 1, "no address"])
-    equal([(each["state"], each["attempt"]) for each in (large, odd)], [("done", 1)] * 2)
+    equal([(each["state"], each["attempt"]) for each in (large, odd)], [("dead", 1)] * 2)
+    equal(["its result cannot be kept" in each["reason"] for each in (large, odd)], [True] * 2)
 
 
 def long_handlers_keep_their_task_and_silent_ones_are_cancelled(t):

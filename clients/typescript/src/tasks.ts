@@ -121,9 +121,9 @@ export class Queue<T> {
   }
 
   /**
-   * Runs tasks, by default one at a time. What the handler returns is the task's result, unless it exceeds 64 KiB. If
-   * it throws, the task is retried; see NonRetryableError and RetryAfterError. The task's signal aborts when its
-   * attempt times out or goes to another worker.
+   * Runs tasks, by default one at a time. What the handler returns is the task's result. If that exceeds 64 KiB or
+   * cannot be encoded, the task is dead at once. If the handler throws, the task is retried; see NonRetryableError and
+   * RetryAfterError. The task's signal aborts when its attempt times out or goes to another worker.
    */
   async work(handler: Handler<Task<T>>, { concurrency = 1 }: WorkOptions = {}): Promise<Worker> {
     const job = (event: Event, session: Session): Job => {
@@ -134,15 +134,22 @@ export class Queue<T> {
     return Worker.start(this.#transport, { path, concurrency, handler, job, isReturnable: true });
   }
 
-  /** The task has had its effect, so a bad result must not make it run again. */
   #done(result: unknown): Result {
+    if (result === undefined || result === null) return {};
     try {
-      const body = result === undefined || result === null ? undefined : encode(json, result);
-      return body && body.length <= MAX_RESULT_BYTES ? { body } : {};
+      const body = encode(json, result);
+      if (body.length <= MAX_RESULT_BYTES) return { body };
+      return this.#unkept(`it has ${body.length} bytes, and the maximum is ${MAX_RESULT_BYTES}`);
     } catch (error) {
-      this.#transport.logger.warn(`a task is done, but its result is discarded: ${reasonOf(error)}`);
-      return {};
+      return this.#unkept(reasonOf(error));
     }
+  }
+
+  /** The task has had its effect, so a bad result must not make it run again. */
+  #unkept(why: string): Result {
+    const reason = `the handler has finished, but its result cannot be kept: ${why}`;
+    this.#transport.logger.warn(`a task is dead: ${reason}`);
+    return failure(reason, { noRetry: true });
   }
 }
 

@@ -121,8 +121,9 @@ class Queue(Generic[T]):
     async def work(self, handler: Handler[Task[T], object], *, concurrency: int = 1) -> Worker:
         """Runs tasks, up to ``concurrency`` (at most 1 024) at a time.
 
-        What the handler returns is the task's result, unless it exceeds 64 KiB. If it raises, the task is retried; see
-        NonRetryableError and RetryAfterError. It is cancelled when its attempt times out or goes to another worker.
+        What the handler returns is the task's result. If that exceeds 64 KiB or cannot be encoded, the task is dead at
+        once. If the handler raises, the task is retried; see NonRetryableError and RetryAfterError. It is cancelled
+        when its attempt times out or goes to another worker.
         """
         checked(handler)
         runtime = self._transport.runtime()
@@ -139,13 +140,20 @@ class Queue(Generic[T]):
 
 
 def _done(result: object) -> Result:
-    """The task has had its effect, so a bad result must not make it run again."""
     try:
         body = b"" if result is None else ANY.encode(result)
     except CodecError as failure:
-        log.warning("a task is done, but its result is discarded: %s", failure)
-        return Result()
-    return Result(body if len(body) <= _MAX_RESULT_BYTES else b"")
+        return _unkept(failure)
+    if len(body) > _MAX_RESULT_BYTES:
+        return _unkept(f"it has {len(body)} bytes, and the maximum is {_MAX_RESULT_BYTES}")
+    return Result(body)
+
+
+def _unkept(why: object) -> Result:
+    """The task has had its effect, so a bad result must not make it run again."""
+    reason = f"the handler has finished, but its result cannot be kept: {why}"
+    log.warning("a task is dead: %s", reason)
+    return Result.failure(reason, noRetry=True)
 
 
 def _failed(failure: Exception) -> Result | None:

@@ -74,7 +74,9 @@ public interface KringleQueue<T> {
    * @return a stage that completes when a majority of the replicas has stored the task. It fails
    *     with {@code UNAVAILABLE} or {@code OVERLOADED} if the task was not and will not be
    *     enqueued, and with {@code OUTCOME_UNKNOWN} if the task may have been enqueued. A task with
-   *     a {@linkplain TaskOptions#unique unique key} is always safe to enqueue again
+   *     a {@linkplain TaskOptions#unique unique key} is always safe to enqueue again. {@code
+   *     OVERLOADED} may also mean that the queue has reached its quota of dead tasks, which lasts
+   *     until someone retries or removes them
    */
   KringleFuture<EnqueuedTask> enqueue(T task, TaskOptions options);
 
@@ -133,8 +135,8 @@ public interface KringleQueue<T> {
    * Starts a worker whose handler returns a result. Otherwise like {@link #work(BiConsumer, int)}.
    *
    * @param handler returns the result, which {@link #find} reports for as long as the outcome is
-   *     retained. A result larger than {@link #MAX_RESULT_BYTES} is discarded, but the task still
-   *     succeeds
+   *     retained. If the result is larger than {@link #MAX_RESULT_BYTES} or cannot be serialized,
+   *     the task is dead at once: it is not retried, because the handler has had its effects
    */
   Registration workWithResult(BiFunction<T, TaskContext, Optional<?>> handler, int concurrency);
 
@@ -151,7 +153,7 @@ public interface KringleQueue<T> {
 
   /**
    * Returns the status of a task. Outcomes are retained for seven days, up to the latest 10 000 per
-   * partition. The same limits apply to dead tasks.
+   * partition. A dead task stays until it is retried or removed.
    *
    * @return empty if the task is unknown or no longer retained
    */

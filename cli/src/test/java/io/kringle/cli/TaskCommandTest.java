@@ -127,12 +127,13 @@ class TaskCommandTest {
   }
 
   @Test
-  void aCommandThatPrintsMoreThanIsKeptHasSucceeded() throws IOException {
+  void aCommandThatPrintsMoreThanIsKeptFailsItsTaskWithoutARetry() throws IOException {
     Path log = work("large", "head -c 1000000 /dev/zero");
-    TaskStatus done = await("large", add("large", "", TaskOptions.DEFAULT), TaskState.DONE);
-    assertThat(done.attempt()).isEqualTo(1);
-    assertThat(done.result()).isEmpty();
-    assertThat(Files.readString(log)).contains("printed more than 65536 bytes: the task is done");
+    TaskStatus dead = await("large", add("large", "", TaskOptions.DEFAULT), TaskState.DEAD);
+    assertThat(dead.attempt()).isEqualTo(1);
+    assertThat(dead.reason())
+        .contains("its result cannot be kept: it printed more than 65536 bytes");
+    assertThat(Files.readString(log)).contains(dead.reason());
   }
 
   @Test

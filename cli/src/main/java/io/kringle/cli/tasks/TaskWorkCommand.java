@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
       "Run a command for each task of a queue, until interrupted.",
       "The command reads the task from standard input. If it exits with 0, the task is done and its"
           + " standard output is the result. Otherwise the task is retried later, and 'task show'"
-          + " prints the end of its standard error.",
+          + " prints the end of its standard error. A task whose command prints more than 64 KiB to"
+          + " standard output fails, and is not retried.",
       "If the command exits with 65, the task is not retried. If it exits with 75, the"
           + " last line of its standard output gives the retry delay, such as 90s.",
       "If the attempt times out or the task is cancelled, the command gets SIGTERM, and SIGKILL"

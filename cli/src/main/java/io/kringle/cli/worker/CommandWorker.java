@@ -75,7 +75,7 @@ public final class CommandWorker {
     /** Service calls, which fail if the output is too large. */
     CALLS(NodeConfig.MAX_VALUE_BYTES),
 
-    /** Tasks, which succeed without a result if the output is too large. */
+    /** Tasks, which fail for good if the output is too large. */
     TASKS(KringleQueue.MAX_RESULT_BYTES);
 
     private final int maxOutput;
@@ -275,13 +275,20 @@ public final class CommandWorker {
   }
 
   private void outputTooLarge(String resultPath) {
-    String reason = "the command printed more than " + kind.maxOutput + " bytes";
     if (kind == Kind.CALLS) {
+      String reason = "the command printed more than " + kind.maxOutput + " bytes";
       System.err.println("kringle: " + reason);
       sendFailure(resultPath, reason);
     } else {
-      System.err.println("kringle: " + reason + ": the task is done, but its result is discarded");
-      send(resultPath, new byte[0]);
+      // Another attempt would repeat the command's effects, and most likely print as much.
+      String failure =
+          "the command has finished, but its result cannot be kept: it printed more than "
+              + kind.maxOutput
+              + " bytes; redirect its standard output";
+      System.err.println("kringle: " + failure);
+      send(
+          resultPath + FailureReport.FAILED + "&no-retry",
+          failure.getBytes(StandardCharsets.UTF_8));
     }
   }
 

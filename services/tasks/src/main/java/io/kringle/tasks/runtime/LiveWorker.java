@@ -341,19 +341,27 @@ final class LiveWorker implements Registration {
     }
   }
 
-  /** An oversized result is dropped, but the attempt succeeds: a retry would not help. */
+  /**
+   * Fails the task for good if its result cannot be kept. A retry would repeat the handler's
+   * effects, and most likely return the same.
+   */
   private TaskPerformer.Outcome done(Optional<?> result) {
-    Optional<Bytes> bytes = result.map(node.payloadTypes()::writeForDisplay).map(Bytes::of);
-    Optional<Bytes> kept = bytes.filter(all -> all.size() <= KringleQueue.MAX_RESULT_BYTES);
-    if (bytes.isPresent() && kept.isEmpty()) {
-      LOG.warn(
-          "a task of queue '{}' succeeded, but its result of {} bytes was dropped: the maximum is"
-              + " {}",
-          queue,
-          bytes.get().size(),
-          KringleQueue.MAX_RESULT_BYTES);
+    Optional<Bytes> bytes;
+    try {
+      bytes = result.map(node.payloadTypes()::writeForDisplay).map(Bytes::of);
+    } catch (IllegalArgumentException unserializable) {
+      return unkept(String.valueOf(unserializable.getMessage()));
     }
-    return new TaskPerformer.Outcome.Done(kept);
+    int size = bytes.map(Bytes::size).orElse(0);
+    return size <= KringleQueue.MAX_RESULT_BYTES
+        ? new TaskPerformer.Outcome.Done(bytes)
+        : unkept("it has " + size + " bytes, and the maximum is " + KringleQueue.MAX_RESULT_BYTES);
+  }
+
+  private TaskPerformer.Outcome unkept(String why) {
+    String reason = "the handler has finished, but its result cannot be kept: " + why;
+    LOG.warn("a task of queue '{}' is dead: {}", queue, reason);
+    return new TaskPerformer.Outcome.Failed(reason, true, Optional.empty());
   }
 
   /** Returns whether the handler has decided on the retry, and its message says all there is. */

@@ -90,7 +90,10 @@ final class TasksHttpTest extends GatewayFixture {
     HttpResponse<String> schedule =
         send(at("/v1/queues/large/schedules/s?every=1h").PUT(BodyPublishers.ofByteArray(large)));
     assertThat(schedule.body()).contains("maximum of 262144 bytes");
+  }
 
+  @Test
+  void oversizedResultGets413AndFailsItsTaskForGood() throws IOException {
     String task = add("large/tasks");
     try (StreamWorker worker = new StreamWorker(node, "/v1/queues/large/work")) {
       JsonNode attempt = worker.next();
@@ -98,9 +101,12 @@ final class TasksHttpTest extends GatewayFixture {
           worker.tell(attempt, "", new byte[KringleQueue.MAX_RESULT_BYTES + 1]);
       assertThat(refused.statusCode()).isEqualTo(413);
       assertThat(refused.body()).contains("maximum of 65536 bytes");
-      assertThat(worker.answer(attempt, "", "")).as("the attempt goes on").isEqualTo(204);
+      assertThat(worker.answer(attempt, "", "")).as("the attempt is over").isEqualTo(404);
     }
-    assertThat(await(task, "done").path("attempt").asInt()).isEqualTo(1);
+    JsonNode dead = await(task, "dead");
+    assertThat(dead.path("attempt").asInt()).isEqualTo(1);
+    assertThat(dead.path("reason").asText())
+        .contains("its result exceeds the maximum of 65536 bytes");
   }
 
   @Test

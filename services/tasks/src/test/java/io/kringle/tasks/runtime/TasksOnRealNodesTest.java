@@ -111,15 +111,32 @@ final class TasksOnRealNodesTest {
   }
 
   @Test
-  void aResultThatIsTooLargeIsLeftOutAndTheTaskIsDone() {
+  void aResultThatIsTooLargeFailsItsTaskWithoutARetry() {
     KringleQueue<Mail> queue = mails(one, "large");
     work.add(queue.workWithResult((mail, run) -> Optional.of("x".repeat(mail.size())), 1));
     EnqueuedTask kept = join(queue.enqueue(new Mail("a", KringleQueue.MAX_RESULT_BYTES - 2)));
     EnqueuedTask large = join(queue.enqueue(new Mail("a", KringleQueue.MAX_RESULT_BYTES - 1)));
     assertThat(await(queue, kept.id(), TaskState.DONE).result()).isPresent();
-    assertThat(await(queue, large.id(), TaskState.DONE))
-        .returns(1, TaskStatus::attempt)
-        .returns(Optional.empty(), TaskStatus::result);
+    TaskStatus dead = await(queue, large.id(), TaskState.DEAD);
+    assertThat(dead.attempt()).isEqualTo(1);
+    assertThat(dead.reason()).contains("its result cannot be kept", "65537 bytes", "65536");
+  }
+
+  record Unserializable(int value) {
+    @Override
+    public int value() {
+      throw new IllegalStateException("not now");
+    }
+  }
+
+  @Test
+  void aResultThatCannotBeSerializedFailsItsTaskWithoutARetry() {
+    KringleQueue<Mail> queue = mails(one, "odd");
+    work.add(queue.workWithResult((mail, run) -> Optional.of(new Unserializable(1)), 1));
+    EnqueuedTask task = join(queue.enqueue(new Mail("a", 1), TaskOptions.DEFAULT.maxAttempts(2)));
+    TaskStatus dead = await(queue, task.id(), TaskState.DEAD);
+    assertThat(dead.attempt()).isEqualTo(1);
+    assertThat(dead.reason()).contains("its result cannot be kept", "not now");
   }
 
   /** A handler is interrupted when its time is up, or its task cancelled. */
