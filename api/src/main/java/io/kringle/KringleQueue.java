@@ -108,7 +108,7 @@ public interface KringleQueue<T> {
    * Starts a worker on this node with the {@linkplain #DEFAULT_CONCURRENCY default concurrency}.
    * See {@link #work(BiConsumer, int)}.
    */
-  default Registration work(Consumer<T> handler) {
+  default TaskWorker work(Consumer<T> handler) {
     return work((task, run) -> handler.accept(task), DEFAULT_CONCURRENCY);
   }
 
@@ -120,9 +120,10 @@ public interface KringleQueue<T> {
    *     The handler is interrupted if it exceeds {@link TaskOptions#timeout} or the task is
    *     cancelled
    * @param concurrency the maximum number of tasks that the worker runs concurrently; positive
-   * @return a registration that stops the worker when closed; running tasks continue
+   * @return a handle that stops the worker when closed, and reports any other end
+   * @throws IllegalArgumentException if the name of the queue is invalid
    */
-  default Registration work(BiConsumer<T, TaskContext> handler, int concurrency) {
+  default TaskWorker work(BiConsumer<T, TaskContext> handler, int concurrency) {
     return workWithResult(
         (task, run) -> {
           handler.accept(task, run);
@@ -138,7 +139,7 @@ public interface KringleQueue<T> {
    *     retained. If the result is larger than {@link #MAX_RESULT_BYTES} or cannot be serialized,
    *     the task is dead at once: it is not retried, because the handler has had its effects
    */
-  Registration workWithResult(BiFunction<T, TaskContext, Optional<?>> handler, int concurrency);
+  TaskWorker workWithResult(BiFunction<T, TaskContext, Optional<?>> handler, int concurrency);
 
   /**
    * Starts a worker with an asynchronous handler. Otherwise like {@link #workWithResult}.
@@ -148,7 +149,7 @@ public interface KringleQueue<T> {
    *     TaskOptions#timeout} or the task is cancelled. Its callbacks then run on a handler thread.
    *     A stage that ignores cancellation counts towards {@code concurrency} until it completes
    */
-  Registration workAsync(
+  TaskWorker workAsync(
       BiFunction<T, TaskContext, CompletionStage<Optional<?>>> handler, int concurrency);
 
   /**
@@ -169,7 +170,8 @@ public interface KringleQueue<T> {
   KringleFuture<List<TaskStatus>> list(TaskFilter filter, String after, int limit);
 
   /**
-   * Cancels a task that has no outcome yet.
+   * Cancels a task that has no outcome yet, so that no further attempt starts. A running attempt is
+   * interrupted, but may have had its effects, like earlier ones.
    *
    * @return true if the task was cancelled by this call or earlier; false if it is unknown or has
    *     another outcome

@@ -63,8 +63,9 @@ public interface SagaDefinition<T> {
   /**
    * Starts to run the declared steps on this node.
    *
-   * @return a registration that takes no further steps when closed; running steps continue
+   * @return a handle that takes no further steps when closed; running steps continue. It reports
+   *     any other end, after which the name can be defined again
    * @throws IllegalStateException if there is no step, or this node already defines the name
    */
-  Registration register();
+  TaskWorker register();
 }

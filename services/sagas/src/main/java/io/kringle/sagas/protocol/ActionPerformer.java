@@ -34,6 +34,7 @@ final class ActionPerformer implements TaskPerformer {
   private final SagaClient client;
   private final BiConsumer<Action, Ticket> body;
   private final Optional<TaskPerformer> handler;
+  private final Consumer<Failure> denied;
 
   /** The attempts that are neither over nor revoked, by token. */
   private final Map<Long, Action> actions = new HashMap<>();
@@ -43,14 +44,17 @@ final class ActionPerformer implements TaskPerformer {
     this.node = node;
     this.client = client;
     this.handler = Optional.of(handler);
+    this.denied = handler::denied;
     this.body = (action, ticket) -> action.begin(ticket, handler);
   }
 
   /** Creates a performer that supplies the plan to sagas that were started without one. */
-  ActionPerformer(ServiceHost node, SagaClient client, List<PlannedStep> plan) {
+  ActionPerformer(
+      ServiceHost node, SagaClient client, List<PlannedStep> plan, Consumer<Failure> denied) {
     this.node = node;
     this.client = client;
     this.handler = Optional.empty();
+    this.denied = denied;
     this.body = (action, ticket) -> action.report(ticket, new SagaMessage.SupplyPlan(ticket, plan));
   }
 
@@ -79,7 +83,7 @@ final class ActionPerformer implements TaskPerformer {
 
   @Override
   public void denied(Failure denial) {
-    handler.ifPresent(each -> each.denied(denial));
+    denied.accept(denial);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.kringle.KringleQueue;
 import io.kringle.KringleSagas;
 import io.kringle.Registration;
 import io.kringle.SagaState;
+import io.kringle.common.Failure;
 import io.kringle.common.access.Role;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -116,11 +118,11 @@ public final class Sagas implements Layer {
   }
 
   /** Supplies the plan to the sagas of a name that are started without one. */
-  public Registration plan(String name, List<PlannedStep> plan) {
+  public Registration plan(String name, List<PlannedStep> plan, Consumer<Failure> denied) {
     return tasks.serve(
         SagaQueues.plan(name),
         KringleQueue.DEFAULT_CONCURRENCY,
-        new ActionPerformer(node, client, plan));
+        new ActionPerformer(node, client, plan, denied));
   }
 
   /**

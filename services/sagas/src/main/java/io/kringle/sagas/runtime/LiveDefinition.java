@@ -1,13 +1,14 @@
 package io.kringle.sagas.runtime;
 
 import io.kringle.KringleQueue;
-import io.kringle.Registration;
 import io.kringle.RetryPolicy;
 import io.kringle.SagaContext;
 import io.kringle.SagaDefinition;
 import io.kringle.TaskContext;
 import io.kringle.TaskOptions;
+import io.kringle.TaskWorker;
 import io.kringle.common.Ranges;
+import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.sagas.messages.PlannedStep;
@@ -24,7 +25,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -35,6 +35,7 @@ final class LiveDefinition<T> implements SagaDefinition<T> {
   private final PayloadType<T> input;
   private final PayloadTypes types;
   private final WorkerRuntime workers;
+  private final CallQueue calls;
   private final Map<String, Registered> registry;
 
   /** In order of declaration, so a compensation follows its step. */
@@ -57,7 +58,7 @@ final class LiveDefinition<T> implements SagaDefinition<T> {
       this.handler = handler;
     }
 
-    Registration work() {
+    TaskWorker work() {
       String queue =
           compensates ? SagaQueues.compensation(saga, step) : SagaQueues.step(saga, step);
       return workers.start(
@@ -81,7 +82,9 @@ final class LiveDefinition<T> implements SagaDefinition<T> {
       PayloadType<T> input,
       PayloadTypes types,
       WorkerRuntime workers,
+      CallQueue calls,
       Map<String, Registered> registry) {
+    this.calls = calls;
     this.saga = saga;
     this.input = input;
     this.types = types;
@@ -177,28 +180,23 @@ final class LiveDefinition<T> implements SagaDefinition<T> {
   }
 
   @Override
-  public Registration register() {
+  public TaskWorker register() {
     last();
     Registered definition = new Registered(plan(declared), input);
     if (registry.putIfAbsent(saga, definition) != null) {
       throw new IllegalStateException(
           "this node already defines saga '" + saga + "'; close that registration first");
     }
-    List<Registration> started = new ArrayList<>(declared.stream().map(Declared::work).toList());
+    List<TaskWorker> started = new ArrayList<>(declared.stream().map(Declared::work).toList());
     // The protocol supplies the plan by itself, so this worker's handler is never called.
     started.add(
         workers.start(
             SagaQueues.plan(saga),
             1,
             List.of(),
-            (stack, slots, performer) -> stack.layer(Sagas.class).plan(saga, definition.plan()),
+            (stack, slots, performer) ->
+                stack.layer(Sagas.class).plan(saga, definition.plan(), performer::denied),
             (body, task) -> CompletableFuture.completedFuture(Optional.empty())));
-    AtomicBoolean isClosed = new AtomicBoolean();
-    return () -> {
-      if (isClosed.compareAndSet(false, true)) {
-        registry.remove(saga);
-        started.forEach(Registration::close);
-      }
-    };
+    return new DefinitionWorker(calls, started, () -> registry.remove(saga)).watch();
   }
 }

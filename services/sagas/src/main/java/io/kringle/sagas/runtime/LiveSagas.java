@@ -47,7 +47,12 @@ final class LiveSagas extends WorkerRuntime implements KringleSagas, SagaListing
   public <T> SagaDefinition<T> define(String name, Class<T> type) {
     SagaLimits.checkName("name", name);
     return new LiveDefinition<>(
-        name, context.payloadTypes().of(type), context.payloadTypes(), this, definitions);
+        name,
+        context.payloadTypes().of(type),
+        context.payloadTypes(),
+        this,
+        context.calls(),
+        definitions);
   }
 
   @Override

@@ -21,7 +21,6 @@ import static io.kringle.tasks.http.QueueRoutes.queue;
 import io.kringle.EnqueuedTask;
 import io.kringle.KringleFuture;
 import io.kringle.KringleQueue;
-import io.kringle.Registration;
 import io.kringle.ResourceRequest;
 import io.kringle.RetryPolicy;
 import io.kringle.TaskContext;
@@ -29,7 +28,9 @@ import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
 import io.kringle.TaskStatus;
+import io.kringle.TaskWorker;
 import io.kringle.common.RequestKey;
+import io.kringle.http.model.EndedJson;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.model.ProblemJson;
@@ -46,6 +47,7 @@ import io.kringle.http.server.Response;
 import io.kringle.http.stream.QueuedEvent;
 import io.kringle.http.work.WorkDispatcher;
 import io.kringle.http.work.WorkStreams;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.tasks.KeyedEnqueues;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -303,19 +305,30 @@ public final class TaskRoutes implements RouteProvider {
         (join, concurrency) -> {
           WorkDispatcher dispatcher = new WorkDispatcher();
           WorkDispatcher.Worker worker = join.apply(dispatcher);
-          Registration registration =
+          TaskWorker registration =
               queue(request, name)
                   .needs(needs)
                   .workAsync((body, task) -> attempt(dispatcher, body, task), concurrency);
-          return new WorkStreams.Session(
-              name,
-              true,
-              worker,
-              KringleQueue.MAX_RESULT_BYTES,
-              () -> {
-                registration.close();
-                dispatcher.retire(worker);
-              });
+          WorkStreams.Session session =
+              new WorkStreams.Session(
+                  name,
+                  true,
+                  worker,
+                  KringleQueue.MAX_RESULT_BYTES,
+                  () -> {
+                    registration.close();
+                    dispatcher.retire(worker);
+                  });
+          var _ =
+              registration
+                  .ended()
+                  .onLoop()
+                  .whenComplete((none, failure) -> {
+                    if (failure != null) {
+                      session.retire(EndedJson.of(ApiFailures.of(failure)));
+                    }
+                  });
+          return session;
         });
   }
 

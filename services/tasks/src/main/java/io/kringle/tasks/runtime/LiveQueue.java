@@ -8,7 +8,6 @@ import io.kringle.KringleSchedules;
 import io.kringle.Names;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
-import io.kringle.Registration;
 import io.kringle.ResourceRequest;
 import io.kringle.RetryPolicy;
 import io.kringle.TaskContext;
@@ -16,6 +15,7 @@ import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
 import io.kringle.TaskStatus;
+import io.kringle.TaskWorker;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.common.RequestKey;
@@ -158,7 +158,7 @@ record LiveQueue<T>(
   }
 
   @Override
-  public Registration workWithResult(
+  public TaskWorker workWithResult(
       BiFunction<T, TaskContext, Optional<?>> handler, int concurrency) {
     Objects.requireNonNull(handler, "the handler is null");
     return workAsync(
@@ -166,10 +166,11 @@ record LiveQueue<T>(
   }
 
   @Override
-  public Registration workAsync(
+  public TaskWorker workAsync(
       BiFunction<T, TaskContext, CompletionStage<Optional<?>>> handler, int concurrency) {
     Objects.requireNonNull(handler, "the handler is null");
     Ranges.atLeast("concurrency", 1, concurrency);
+    checkName("queue", name);
     return workers.start(
         name,
         concurrency,

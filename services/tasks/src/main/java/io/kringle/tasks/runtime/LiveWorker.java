@@ -1,11 +1,13 @@
 package io.kringle.tasks.runtime;
 
 import io.kringle.KringleException;
+import io.kringle.KringleFuture;
 import io.kringle.KringleQueue;
 import io.kringle.NonRetryableException;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
 import io.kringle.RetryAfterException;
+import io.kringle.TaskWorker;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.io.Logs;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Runs the tasks that this node receives from one queue, each on a handler thread. */
-final class LiveWorker implements Registration {
+final class LiveWorker implements TaskWorker {
   private static final Logger LOG = Logs.get(LiveWorker.class);
 
   private final NodeContext node;
@@ -55,7 +57,12 @@ final class LiveWorker implements Registration {
   /** Completes when the next attempt ends, for a task that waits for a slot. */
   private volatile CompletableFuture<Void> slotFreed = new CompletableFuture<>();
 
+  /** Completes when the worker is closed, and no task is running. */
+  private final CompletableFuture<Void> drained = new CompletableFuture<>();
+
+  /** Like {@link #drained}, but fails if the application has not closed the worker. */
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
   private volatile boolean isClosed;
 
   /** The worker in the current instance of the node; null before the first. */
@@ -126,16 +133,31 @@ final class LiveWorker implements Registration {
     endIfIdle();
   }
 
-  /** Closes the worker. Completes when no task is running. */
-  CompletableFuture<Void> end() {
+  @Override
+  public KringleFuture<Void> ended() {
+    return calls.expose(ended.copy());
+  }
+
+  /** Ends the worker with an error. Returns false if it was closed already. */
+  boolean fail(KringleException reason) {
+    boolean isNews = !isClosed && ended.completeExceptionally(reason);
     close();
-    return ended.copy();
+    return isNews;
+  }
+
+  CompletableFuture<Void> drained() {
+    return drained.copy();
+  }
+
+  String queue() {
+    return queue;
   }
 
   private void endIfIdle() {
     if (isClosed && running.isEmpty()) {
       over.accept(this);
       ended.complete(null);
+      drained.complete(null);
     }
   }
 
@@ -198,7 +220,7 @@ final class LiveWorker implements Registration {
     @Override
     public void denied(Failure denial) {
       LOG.error("the worker of queue '{}' has stopped: {}", queue, denial.message());
-      close();
+      fail(ApiFailures.of(denial));
     }
 
     @Override
@@ -346,6 +368,9 @@ final class LiveWorker implements Registration {
    * effects, and most likely return the same.
    */
   private TaskPerformer.Outcome done(Optional<?> result) {
+    if (result == null) {
+      return unkept("it is null; return an empty Optional instead");
+    }
     Optional<Bytes> bytes;
     try {
       bytes = result.map(node.payloadTypes()::writeForDisplay).map(Bytes::of);
