@@ -3,14 +3,20 @@ package io.kringle.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
+import io.kringle.KringleSaga;
 import io.kringle.NonRetryableException;
 import io.kringle.SagaContext;
+import io.kringle.SagaState;
 import io.kringle.cli.support.Exit;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -37,6 +43,36 @@ class SagaCommandTest {
 
   private static void fail(Integer input, SagaContext saga) {
     throw new NonRetryableException("sold out");
+  }
+
+  @Test
+  void retriesAndSkipsMoreStuckSagasThanFitOnAPage() {
+    try (Kringle node = Kringle.builder().http("127.0.0.1:0").startAndWait()) {
+      node.sagas()
+          .define("trip", Integer.class)
+          .step("hotel", SagaCommandTest::fail)
+          .compensate(SagaCommandTest::fail)
+          .register();
+      KringleSaga<Integer> trips = node.sagas().saga("trip", Integer.class);
+      List<String> ids =
+          IntStream.rangeClosed(0, KringleSaga.MAX_PAGE_SIZE).mapToObj(String::valueOf).toList();
+      Supplier<List<SagaState>> outcomes =
+          () ->
+              ids.stream()
+                  .map(id -> trips.outcome(id, Duration.ofMinutes(1)).await().state())
+                  .toList();
+      ids.forEach(id -> trips.start(id, 1).await());
+      assertThat(outcomes.get()).containsOnly(SagaState.STUCK);
+
+      run(node, Exit.USAGE, "retry trip");
+      run(node, Exit.USAGE, "skip trip 1 --all");
+      assertThat(run(node, Exit.DONE, "retry trip --all"))
+          .isEqualTo("retried " + ids.size() + " sagas");
+      assertThat(outcomes.get()).containsOnly(SagaState.STUCK);
+      assertThat(run(node, Exit.DONE, "skip trip --all --json"))
+          .isEqualTo("{\"resolved\":" + ids.size() + "}");
+      assertThat(outcomes.get()).containsOnly(SagaState.COMPENSATED);
+    }
   }
 
   @Test

@@ -10,9 +10,12 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.HeaderOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
+import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Payloads;
+import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.JsonBytes;
@@ -21,6 +24,7 @@ import io.kringle.sagas.http.SagaPaths;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,6 +43,23 @@ public final class SagaCommand {
     @Parameters(index = "1", paramLabel = "ID", description = "The id of the saga.")
     private String id = "";
   }
+
+  /** Selects one stuck saga, or all stuck sagas of a name. */
+  static final class StuckSagas {
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the saga.")
+    private String name = "";
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = "The id of the saga.")
+    private Optional<String> id = Optional.empty();
+
+    @Option(
+        names = "--all",
+        description = "Select all stuck sagas of this name, instead of one ID.")
+    private boolean isAll;
+  }
+
+  /** The number of sagas that were retried or skipped. */
+  record Resolved(long resolved) {}
 
   @Command(
       description =
@@ -91,13 +112,18 @@ public final class SagaCommand {
     for (String each :
         name.map(List::of)
             .orElseGet(() -> client.get(SagaPaths.NAMES).read(SagaJson.NameList.class).names())) {
-      new Pager<>(
-              () -> client.get(SagaPaths.SAGAS, each).param("state", state),
-              SagaJson.SagaList.class,
-              page -> Pager.afterLast(page.sagas(), KringleSaga.MAX_PAGE_SIZE, SagaStatus::id))
-          .limit(limit, KringleSaga.MAX_PAGE_SIZE, SagaJson.SagaList::sagas)
+      pages(client, each, state, limit)
           .forEach(page -> page.sagas().forEach(saga -> node.print(saga, line(saga))));
     }
+  }
+
+  private static Pager<SagaJson.SagaList> pages(
+      NodeClient client, String name, Optional<String> state, long limit) {
+    return new Pager<>(
+            () -> client.get(SagaPaths.SAGAS, name).param("state", state),
+            SagaJson.SagaList.class,
+            page -> Pager.afterLast(page.sagas(), KringleSaga.MAX_PAGE_SIZE, SagaStatus::id))
+        .limit(limit, KringleSaga.MAX_PAGE_SIZE, SagaJson.SagaList::sagas);
   }
 
   private static String line(SagaStatus saga) {
@@ -124,17 +150,44 @@ public final class SagaCommand {
         wait.isPresent() ? request.noTimeout() : request, SagaStatus.class, SagaCommand::format);
   }
 
-  @Command(description = "Retry the failed compensation of a stuck saga; fail if it is not stuck.")
-  void retry(@Mixin ClientOptions node, @Mixin SagaId saga) {
-    node.client().post(SagaPaths.RETRY, saga.name, saga.id).send();
+  @Command(
+      description =
+          "Retry the failed compensation of one or all stuck sagas; fail if the one is not stuck.")
+  void retry(@Mixin ClientOptions node, @Mixin StuckSagas sagas) {
+    resolve(node, sagas, SagaPaths.RETRY, "retried");
   }
 
   @Command(
       description =
-          "Skip the failed compensation (undo step) of a stuck saga, and run its remaining"
-              + " compensations; exit 4 if the saga is not stuck.")
-  void skip(@Mixin ClientOptions node, @Mixin SagaId saga) {
-    node.client().post(SagaPaths.SKIP, saga.name, saga.id).send();
+          "Skip the failed compensation (undo step) of one or all stuck sagas, and run their"
+              + " remaining compensations; fail if the one is not stuck.")
+  void skip(@Mixin ClientOptions node, @Mixin StuckSagas sagas) {
+    resolve(node, sagas, SagaPaths.SKIP, "skipped");
+  }
+
+  /** Goes through the sagas by id, so one that gets stuck again is not resolved twice. */
+  private static void resolve(ClientOptions node, StuckSagas sagas, String path, String verb) {
+    if (sagas.isAll == sagas.id.isPresent()) {
+      throw CommandFailure.usage("give either the ID of a stuck saga or --all");
+    }
+    NodeClient client = node.client();
+    if (sagas.id.isPresent()) {
+      client.post(path, sagas.name, sagas.id.get()).send();
+      return;
+    }
+    AtomicLong count = new AtomicLong();
+    pages(client, sagas.name, Optional.of("stuck"), Long.MAX_VALUE)
+        .forEach(page -> {
+          for (SagaStatus saga : page.sagas()) {
+            NodeResponse response = client.post(path, sagas.name, saga.id()).exchange();
+            // A conflict means that someone else has resolved the saga since it was listed.
+            if (response.status() != 409) {
+              response.requireSuccess();
+              count.incrementAndGet();
+            }
+          }
+        });
+    node.print(new Resolved(count.get()), verb + " " + Plural.of(count.get(), "saga"));
   }
 
   private static String summary(SagaStatus saga) {

@@ -19,7 +19,12 @@ import io.kringle.SagaDefinition;
 import io.kringle.SagaState;
 import io.kringle.SagaStatus;
 import io.kringle.SagaStatus.StepState;
+import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.sagas.messages.SagaQueues;
+import io.kringle.tasks.messages.QueueMessage;
+import io.kringle.tasks.protocol.support.Partitions;
+import io.kringle.testing.SimulatedMisses;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testing.SimulatedRingBuilder;
 import java.time.Duration;
@@ -321,6 +326,53 @@ class SimulatedSagasTest {
     assertThat(get(ring.node(0).sagas().names())).isEmpty();
     run("c");
     assertThat(calls).hasSize(4).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void stuckSagasOutlastTheRetentionAndCountTowardsTheQuota() {
+    start(1, "sagas.max-unfinished", "4", "sagas.max-retained", "1", "sagas.retention", "1m");
+    BiConsumer<String, SagaContext> hang = (input, saga) -> ring.node(0).clock().sleep(MINUTE);
+    define(0)
+        .step("flight", hang)
+        .maxAttempts(1)
+        .timeout(Duration.ofSeconds(1))
+        .compensate(hang)
+        .maxAttempts(1)
+        .timeout(Duration.ofSeconds(1))
+        .register();
+    run("a");
+    run("b");
+    assertThat(get(ring.node(0).health()).actions())
+        .anyMatch(line -> line.contains("half or more of the 4 places"));
+    run("c");
+    run("d");
+    assertThat(deadSteps()).isEqualTo(4);
+    ring.run(MINUTE.multipliedBy(20));
+
+    assertFails(trips().start("e", "e"), Kind.OVERLOADED, "retry or skip the 4 stuck ones");
+    assertThat(get(trips().find("a")).orElseThrow().reason()).contains("timed out");
+    assertThat(deadSteps()).isZero();
+    get(trips().skip("a"));
+    assertThat(get(trips().start("e", "e"))).isTrue();
+  }
+
+  /** Counts the dead tasks in the queue of a step, which no person can remove. */
+  private long deadSteps() {
+    String queue = SagaQueues.step("trip", "flight");
+    List<Result<QueueMessage.TaskCounts>> counts = new ArrayList<>();
+    SimulatedMisses.inStep(
+        ring,
+        0,
+        services ->
+            services
+                .client(SagaQueues.KIND)
+                .orElseThrow()
+                .poll(
+                    SagaQueues.KIND.collection(Partitions.collection(queue, 0)),
+                    new QueueMessage.CountTasks(queue),
+                    counts::add));
+    ring.await(() -> !counts.isEmpty(), MINUTE);
+    return counts.getFirst().fold(QueueMessage.TaskCounts::dead, failure -> -1L);
   }
 
   @Test
