@@ -43,6 +43,7 @@ class SimServicesCommandTest {
             "overlapping",
             "done",
             "dead",
+            "at_quota",
             "lost",
             "wall_s",
             "trace_hash",

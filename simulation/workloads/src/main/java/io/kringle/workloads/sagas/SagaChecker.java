@@ -31,8 +31,10 @@ final class SagaChecker {
           "resolved", "failed compensations that the simulated operator retried or skipped");
   static final Figure LATE =
       Figure.total("late", "delayed saga steps that arrived after their own compensation");
+  static final Figure REFUSED =
+      Figure.total("at_quota", "starts that the quota of unfinished sagas refused");
   static final List<Figure> FIGURES =
-      List.of(COMPLETED, COMPENSATED, STUCK, RESOLVED, LATE, Figure.MESSAGES);
+      List.of(COMPLETED, COMPENSATED, STUCK, RESOLVED, REFUSED, LATE, Figure.MESSAGES);
 
   static final List<String> STEPS = List.of("flight", "hotel", "mail", "car");
 

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,11 +65,14 @@ public final class SagasDriver implements Driver {
   private static final double FAILS = 0.2;
   private static final double FAILS_FOR_GOOD = 0.25;
   private static final double HANGS = 0.25;
+  private static final double HAS_LOW_QUOTA = 0.3;
+  private static final int LOW_QUOTA = 6;
 
   private final RingContext context;
   private final SeededRandom random;
   private final SagaChecker checker;
   private final Set<Application> workers = new HashSet<>();
+  private final boolean hasLowQuota;
   private int started;
   private long nextOperationNanos;
 
@@ -76,6 +80,12 @@ public final class SagasDriver implements Driver {
     this.context = context;
     random = context.random();
     checker = new SagaChecker(context);
+    hasLowQuota = !context.isLight() && random.chance(HAS_LOW_QUOTA);
+  }
+
+  @Override
+  public Map<String, Object> settings() {
+    return hasLowQuota ? Map.of("sagas.max-unfinished", LOW_QUOTA) : Map.of();
   }
 
   private static KringleSaga<String> saga(Application node) {
@@ -165,7 +175,11 @@ public final class SagasDriver implements Driver {
         isNew -> {
           checker.started(id, isNew);
           context.count(STARTED, isNew ? 1 : 0);
-        });
+        },
+        failure ->
+            context.count(
+                SagaChecker.REFUSED,
+                String.valueOf(failure.getMessage()).contains("sagas.max-unfinished") ? 1 : 0));
     if (context.now() >= nextOperationNanos) {
       nextOperationNanos = context.now() + OPERATOR_INTERVAL.toNanos();
       listStuck(node, "", stuck -> resolve(node, stuck.id()));

@@ -29,7 +29,8 @@ final class TaskChecker {
   static final Figure DONE = Figure.total("done", "tasks that succeeded");
   static final Figure DEAD = Figure.total("dead", "tasks that failed for good");
   static final Figure LOST = Figure.total("lost", "acknowledged tasks without a valid outcome");
-  static final List<Figure> FIGURES = List.of(ADDED, ATTEMPTS, OVERLAPPING, DONE, DEAD, LOST);
+  static final List<Figure> FIGURES =
+      List.of(ADDED, ATTEMPTS, OVERLAPPING, DONE, DEAD, DeadTaskChecker.REFUSED, LOST);
 
   /** The maximum rate of a clock relative to real time. */
   static final double FASTEST_CLOCK = 1.1;
@@ -288,6 +289,11 @@ final class TaskChecker {
     }
   }
 
+  /** Returns what a successful attempt returns. */
+  static String result(String body, int attempt) {
+    return body + ", attempt " + attempt;
+  }
+
   private void checkAttempts(Added task, TaskStatus status) {
     boolean isDone = status.state() == TaskState.DONE;
     boolean hasSucceeded =
@@ -298,6 +304,11 @@ final class TaskChecker {
       context.count(LOST);
       context.fail(
           "%s is done, but its last attempt did not succeed: %s".formatted(task.body, task.said));
+    }
+    if (isDone && !status.result().equals(Optional.of(result(task.body, status.attempt())))) {
+      context.count(LOST);
+      context.fail(
+          "%s is done, but has the result %s: %s".formatted(task.body, status.result(), task.said));
     }
     if (!isDone
         && status.attempt() != task.options.maxAttempts()

@@ -1,10 +1,13 @@
 package io.kringle.workloads.tasks;
 
+import io.kringle.KringleQueue;
+import io.kringle.NonRetryableException;
 import io.kringle.TaskContext;
 import io.kringle.UnfinishedException;
 import io.kringle.sim.fleet.Application;
 import io.kringle.sim.fleet.DerivedHeaders;
 import io.kringle.sim.fleet.RingContext;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +31,10 @@ record TaskWorkers(
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(200);
   private static final int MAX_CONCURRENCY = 6;
   private static final double FAILS = 0.2;
+
+  /** The share of the final failures that consist in a result that cannot be kept. */
+  private static final double IS_TOO_LARGE = 0.5;
+
   private static final double IS_RETURNED = 0.05;
   private static final double IS_FORGOTTEN = 0.02;
   private static final Duration SOONEST = Duration.ofMillis(1);
@@ -98,10 +105,15 @@ record TaskWorkers(
       RuntimeException failure = RetryChecker.drawFailure(context.random());
       checker.end(attempt, TaskChecker.Outcome.FAILED);
       checker.retries.failed(attempt.run, failure, context.now());
-      done.completeExceptionally(failure);
+      if (failure instanceof NonRetryableException && context.random().chance(IS_TOO_LARGE)) {
+        done.complete(Optional.of(new byte[KringleQueue.MAX_RESULT_BYTES + 1]));
+      } else {
+        done.completeExceptionally(failure);
+      }
     } else {
       checker.end(attempt, TaskChecker.Outcome.DONE);
-      done.complete(Optional.empty());
+      String result = TaskChecker.result(attempt.run.body(), attempt.run.attempt());
+      done.complete(Optional.of(result.getBytes(StandardCharsets.UTF_8)));
     }
   }
 

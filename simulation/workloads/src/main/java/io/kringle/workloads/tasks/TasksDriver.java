@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -28,6 +29,9 @@ import java.util.Set;
  * expire, and some attempts fail. Each acknowledged task must get an outcome that {@link
  * TaskChecker} accepts. While an operator works, a second queue gets its worker only at the end, so
  * that its tasks wait through all procedures.
+ *
+ * <p>In half of the runs, a {@link DeadTaskChecker} fills another queue up to its quota of dead
+ * tasks.
  *
  * <p>Under a full load, a {@link TenantFloodCheck} follows in a quarter of the runs, and a {@link
  * BacklogCheck} in half of them.
@@ -46,8 +50,8 @@ public final class TasksDriver implements Driver {
           "services",
           "Enqueue and run tasks under random faults, and overload the ring with calls. Check that"
               + " each acknowledged task has one outcome, that no task starts too early or too"
-              + " often or is enqueued twice, that retry policies and heartbeats are obeyed, and"
-              + " that no node exceeds its capacity.",
+              + " often or is enqueued twice, that no dead task or result vanishes, that retry"
+              + " policies and heartbeats are obeyed, and that no node exceeds its capacity.",
           WorkloadOption.ofFaultyRing(TASKS),
           TaskChecker.FIGURES,
           Run.of(
@@ -85,6 +89,7 @@ public final class TasksDriver implements Driver {
   private static final double IS_FLOODED = 0.25;
   private static final double HAS_BACKLOG = 0.5;
   private static final double IS_PARTITIONED = 0.5;
+  private static final double HAS_OUTAGE = 0.5;
 
   private final RingContext context;
   private final SeededRandom random;
@@ -106,6 +111,7 @@ public final class TasksDriver implements Driver {
   private final boolean setsClocks;
   private final boolean isFlooded;
   private final boolean hasBacklog;
+  private final Optional<DeadTaskChecker> outage;
 
   private TasksDriver(RingContext context) {
     this.context = context;
@@ -128,9 +134,23 @@ public final class TasksDriver implements Driver {
     hasBacklog = isFull && random.chance(HAS_BACKLOG);
     setsClocks =
         !context.hasOperator() && !context.isUndisturbed() && random.chance(CLOCKS_ARE_SET);
+    outage =
+        random.chance(HAS_OUTAGE)
+            ? Optional.of(new DeadTaskChecker(context, maxDead(context)))
+            : Optional.empty();
     context.log(
         "tasks: %d partitions, %s, queue policy %b, flood %b, backlog %b"
             .formatted(partitions, limits, hasPolicy, isFlooded, hasBacklog));
+  }
+
+  /** Above the number of tasks that die by chance, and below that of an outage. */
+  private static int maxDead(RingContext context) {
+    return 20 + context.config().get(TASKS) / 2;
+  }
+
+  @Override
+  public Map<String, Object> settings() {
+    return Map.of("tasks.max-dead", maxDead(context));
   }
 
   private static KringleQueue<String> queue(Application node, String name) {
@@ -157,6 +177,7 @@ public final class TasksDriver implements Driver {
   public void start(Application node) {
     if (isPrepared) {
       workers.start(node, QUEUE);
+      outage.ifPresent(doomed -> doomed.start(node));
     } else {
       waiting.add(node);
     }
@@ -209,6 +230,7 @@ public final class TasksDriver implements Driver {
     if (context.haveFaultsEnded()) {
       return;
     }
+    outage.ifPresent(doomed -> doomed.enqueue(node));
     boolean isParked = context.hasOperator() && random.chance(IS_PARKED);
     TaskChecker.Added task = checker.add(isParked ? TaskOptions.DEFAULT : options());
     if (isParked) {
@@ -277,6 +299,7 @@ public final class TasksDriver implements Driver {
   public void ringDestroyed(long backupNanos) {
     checker.restoredFrom(backupNanos);
     effects.restoredFrom(backupNanos);
+    outage.ifPresent(doomed -> doomed.restoredFrom(backupNanos));
     schedules.ringDestroyed();
   }
 
@@ -286,6 +309,7 @@ public final class TasksDriver implements Driver {
       context.fleet().joined().forEach(node -> workers.start(node, PARKED));
     }
     context.complete(this::unfinished);
+    outage.ifPresent(DeadTaskChecker::audit);
     if (isFlooded) {
       context.awaitStableRing();
       new TenantFloodCheck(context).violation().ifPresent(context::fail);

@@ -92,6 +92,22 @@ enum PlantedTaskBug {
     }
   },
 
+  /** A task that fails for good is not stored. */
+  DEAD_TASK_DROPPED {
+    @Override
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return omitting(collections, "[dg][0-9a-f]{29}");
+    }
+  },
+
+  /** A task is done, but its result is not stored. */
+  RESULT_DROPPED {
+    @Override
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return omitting(collections, "o[0-9a-f]{29}");
+    }
+  },
+
   /** A new leader does not know what is being run, and hands it out at once. */
   ATTEMPTS_FORGOTTEN_IN_A_TAKEOVER {
     @Override
@@ -440,6 +456,20 @@ enum PlantedTaskBug {
         task.lane(),
         retries,
         task.unknown());
+  }
+
+  /** Leaves out of each change the items whose keys match. */
+  private static ItemCollections omitting(ItemCollections collections, String keys) {
+    return new ForwardingCollections(collections) {
+      @Override
+      public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
+        List<Item> puts = change.puts().stream().filter(item -> !item.key().matches(keys)).toList();
+        return super.change(
+            collection,
+            new Change(puts, change.removed(), change.addsData(), change.token()),
+            done);
+      }
+    };
   }
 
   private static boolean holds(Codec codec, ItemCollections.Change change, Class<?> type) {
