@@ -2,6 +2,7 @@ package io.kringle.http.work;
 
 import static io.kringle.http.route.ProblemException.badRequest;
 
+import io.kringle.NonRetryableException;
 import io.kringle.ResourceRequest;
 import io.kringle.http.model.EndedJson;
 import io.kringle.http.model.Parameter;
@@ -105,12 +106,10 @@ public final class WorkStreams {
 
     @Override
     public void tooLarge(long number) {
-      if (!isQueue) {
-        worker.fail(
-            number,
-            new ClientFailureException(
-                "its result exceeds the maximum of " + maxResultBytes + " bytes"));
-      }
+      String reason = "its result exceeds the maximum of " + maxResultBytes + " bytes";
+      // Another attempt of a task would repeat its effects, and most likely return the same.
+      worker.fail(
+          number, isQueue ? new NonRetryableException(reason) : new ClientFailureException(reason));
     }
 
     @Override

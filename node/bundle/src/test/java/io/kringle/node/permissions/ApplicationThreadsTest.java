@@ -19,6 +19,7 @@ import io.kringle.RecoveryConsent;
 import io.kringle.ScanOptions;
 import io.kringle.StoreWatch;
 import io.kringle.SubscribeOptions;
+import io.kringle.TaskWorker;
 import io.kringle.blobs.runtime.MemoryEngine;
 import io.kringle.blobs.runtime.MemoryEngine.Disk;
 import io.kringle.common.access.Role;
@@ -47,6 +48,7 @@ class ApplicationThreadsTest {
       KringleMap.get KringleMap.getEntry KringleMap.getStale KringleMap.getAll KringleMap.scan
       KringleMap.update KringleMap.forEach KringleStore.forEach Kringle.metrics
       KringleBlobs.get KringleBlobs.pin KringleBlobs.put KringleCache.lookUp
+      TaskWorker.ended
       """;
 
   private static final Map<String, Disk> DISKS = new HashMap<>();
@@ -171,6 +173,11 @@ class ApplicationThreadsTest {
     attempt(member.peers().remember(member.id()));
     attempt(member.peers().forget(member.id()));
     finish(member.peers().list());
+
+    TaskWorker worker = member.tasks().queue("ended", String.class).work(task -> {});
+    KringleFuture<Void> ended = worker.ended();
+    worker.close();
+    finish(ended);
 
     Lease lease = finish(client.leases().acquire("lost", TIME, TIME));
     CompletableFuture<Boolean> lost = new CompletableFuture<>();

@@ -24,6 +24,7 @@ public record SharedSettings(List<String> changed) {
           "sagas.max-retained",
           "sagas.max-unfinished",
           "security.id-work",
+          "tasks.max-dead",
           "tasks.max-retained");
   private static final List<String> SIZES = List.of("store.max-value");
   private static final List<String> TIMES =
