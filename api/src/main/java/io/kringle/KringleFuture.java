@@ -44,10 +44,21 @@ import java.util.function.Function;
  * unchecked exception, later callbacks receive that wrapper, and {@code await} throws its cause.
  *
  * <p><b>Overload.</b> A call beyond the capacity of the ring waits on its node for less than its
- * timeout, or fails with {@code OVERLOADED} and has no effect. If you cancel the future or a stage
- * derived from it, or its {@code orTimeout} expires, a call that has not begun does not begin. A
- * transaction or an update whose function has not returned writes nothing. Any other call that has
- * begun may still take effect, although {@code cancel} returns true.
+ * timeout, or fails with {@code OVERLOADED} and has no effect.
+ *
+ * <p><b>Cancellation.</b> {@code toCompletableFuture().cancel} returns true only if the operation
+ * has had no effect and never will: it is a read or a wait, a call that has not begun, or a
+ * transaction or an update that has not begun to commit. Otherwise it returns false, and the future
+ * completes with the operation's outcome. An operation that can end early, such as a service call,
+ * is still asked to.
+ *
+ * <p>The same holds for a derived stage and all operations that it waits for, and the function of a
+ * {@link #thenCompose} among them does not run after a cancellation. Such a stage cannot be
+ * cancelled while that function runs, or if it depends on a stage of another class. The stages of
+ * other classes, such as {@code CompletableFuture.allOf}, cancel nothing.
+ *
+ * <p>An expired {@code orTimeout} stops the same calls, but does not tell you whether it was in
+ * time.
  *
  * <p><b>Results that must be closed</b>, such as a lease, a subscription or a node, are not left
  * behind. If a wait for such a result is interrupted or times out, or the future is cancelled, the
@@ -56,7 +67,8 @@ import java.util.function.Function;
  * {@code CompletableFuture.allOf}. A function that has received the result must close it. The
  * result is also closed if its only function is skipped, because the executor rejects it or the
  * other stage of a {@link #thenCombine} fails. After {@code applyToEither} or {@code acceptEither},
- * close the result that has lost the race yourself.
+ * close the result that has lost the race yourself. If {@code cancel} returns false and the future
+ * then succeeds, close its result too.
  *
  * @param <T> the type of the result
  */

@@ -153,7 +153,7 @@ final class LeaveOperation {
   }
 
   KringleFuture<LeaveProgress> progress() {
-    return calls.read(this::progress);
+    return CallQueue.harmless(calls.read(this::progress));
   }
 
   private LeaveProgress progress(ProtocolStack stack) {

@@ -94,8 +94,9 @@ final class LiveMembers implements KringleMembers, FeatureRuntime {
 
   private <T> KringleFuture<T> ask(Duration timeout, Query<T> query) {
     Duration limit = Arguments.timeout(timeout).compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT;
-    return calls.ask(
-        Lane.LISTINGS, (stack, done) -> query.start(MembersLayer.of(stack), limit, done));
+    return CallQueue.harmless(
+        calls.ask(
+            Lane.LISTINGS, (stack, done) -> query.start(MembersLayer.of(stack), limit, done)));
   }
 
   @Override

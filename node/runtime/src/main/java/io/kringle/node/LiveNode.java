@@ -234,21 +234,23 @@ public final class LiveNode implements Kringle {
 
   @Override
   public KringleFuture<NodeInfo> describe() {
-    return calls.read(stack -> MembersLayer.of(stack).describe()).onLoop().thenApply(NodeInfos::of);
+    return CallQueue.harmless(
+        calls.read(stack -> MembersLayer.of(stack).describe()).onLoop().thenApply(NodeInfos::of));
   }
 
   @Override
   public KringleFuture<KeyLocation> locate(String key) {
     Arguments.key(key);
-    return calls.ask(
-        Lane.of("locate"),
-        (stack, done) ->
-            stack
-                .records()
-                .locate(
-                    key,
-                    locateTimeout,
-                    located -> located.proceed(done, arc -> locate(stack, key, arc, done))));
+    return CallQueue.harmless(
+        calls.ask(
+            Lane.of("locate"),
+            (stack, done) ->
+                stack
+                    .records()
+                    .locate(
+                        key,
+                        locateTimeout,
+                        located -> located.proceed(done, arc -> locate(stack, key, arc, done)))));
   }
 
   private static void locate(
@@ -338,10 +340,12 @@ public final class LiveNode implements Kringle {
     if (outage.isPresent()) {
       return calls.expose(CompletableFuture.completedFuture(outage.get()));
     }
-    return calls
-        .expose(platform.health(calls.probe(ProtocolStack::health).onLoop().toCompletableFuture()))
-        .onLoop()
-        .exceptionally(failure -> HealthCheck.dead(String.valueOf(failure.getMessage())));
+    return CallQueue.harmless(
+        calls
+            .expose(
+                platform.health(calls.probe(ProtocolStack::health).onLoop().toCompletableFuture()))
+            .onLoop()
+            .exceptionally(failure -> HealthCheck.dead(String.valueOf(failure.getMessage()))));
   }
 
   @Override
@@ -366,12 +370,13 @@ public final class LiveNode implements Kringle {
   }
 
   private KringleFuture<MetricsSnapshot> measure() {
-    return calls.probe(stack -> {
-      MetricsSnapshot metrics = stack.metrics().gauge("api.calls.waiting", calls.waiting());
-      services.forEach(feature -> feature.metrics(stack, metrics));
-      platform.measure(metrics);
-      return metrics;
-    });
+    return CallQueue.harmless(
+        calls.probe(stack -> {
+          MetricsSnapshot metrics = stack.metrics().gauge("api.calls.waiting", calls.waiting());
+          services.forEach(feature -> feature.metrics(stack, metrics));
+          platform.measure(metrics);
+          return metrics;
+        }));
   }
 
   @Override
@@ -382,7 +387,7 @@ public final class LiveNode implements Kringle {
 
   @Override
   public KringleFuture<Void> ended() {
-    return calls.expose(platform.isolate(stopped));
+    return CallQueue.harmless(calls.expose(platform.isolate(stopped)));
   }
 
   @Override

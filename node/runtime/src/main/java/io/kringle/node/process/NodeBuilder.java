@@ -185,9 +185,12 @@ public final class NodeBuilder implements KringleBuilder {
           node.begin(same -> watchdog.watch(() -> beforeJoin.accept(same)));
       keepJvmAlive(node.ended().onLoop().toCompletableFuture());
       // Leaves the supervisor's thread, on which a callback that closes the node would deadlock.
+      // The stage is a plain one, so that the start can be cancelled at any time.
       return new NodeFuture<Kringle>(EventLoopThread::checkMayBlock)
           .own(
-              started.whenCompleteAsync((joined, failure) -> {}, HandlerThreads.start()),
+              CompletableFuture.completedFuture(started)
+                  .thenCompose(same -> same)
+                  .whenCompleteAsync((joined, failure) -> {}, HandlerThreads.start()),
               unwanted -> {
                 var _ = unwanted.stop();
               },

@@ -199,7 +199,16 @@ public final class CallQueue {
       Lane lane,
       Function<Failure, KringleException> exception,
       BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
-    Demand demand = new Demand();
+    return ask(operation, lane, exception, Demand.ofCall(), request);
+  }
+
+  /** Runs an operation whose demand the caller has created, such as a deferred one. */
+  public <T> KringleFuture<T> ask(
+      @Nullable ApiOperation operation,
+      Lane lane,
+      Function<Failure, KringleException> exception,
+      Demand demand,
+      BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
     BiConsumer<ProtocolStack, Consumer<Result<T>>> paced = demand.pace(lane, request);
     return operation == null
         ? ask(paced, limit, exception, demand)
@@ -210,7 +219,7 @@ public final class CallQueue {
   public <T> KringleFuture<T> urgent(
       String operation, BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
     int max = (int) Math.min(Integer.MAX_VALUE, 2L * limit);
-    return measure(ApiOperation.of(operation), request, max, ApiFailures::of, new Demand());
+    return measure(ApiOperation.of(operation), request, max, ApiFailures::of, Demand.unstoppable());
   }
 
   private <T> KringleFuture<T> measure(
@@ -275,7 +284,7 @@ public final class CallQueue {
         (stack, done) -> done.accept(Result.ok(request.apply(stack))),
         max,
         ApiFailures::of,
-        new Demand());
+        Demand.unstoppable());
   }
 
   /**
@@ -284,19 +293,37 @@ public final class CallQueue {
    * resource.
    */
   public <T> KringleFuture<T> cleanUp(BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
-    return ask(request, Integer.MAX_VALUE, ApiFailures::of, new Demand());
+    return ask(request, Integer.MAX_VALUE, ApiFailures::of, Demand.unstoppable());
   }
 
   /** Runs and times an operation that frees a resource. */
   public <T> KringleFuture<T> cleanUp(
       String operation, BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
     return measure(
-        ApiOperation.of(operation), request, Integer.MAX_VALUE, ApiFailures::of, new Demand());
+        ApiOperation.of(operation),
+        request,
+        Integer.MAX_VALUE,
+        ApiFailures::of,
+        Demand.unstoppable());
   }
 
   /** Returns a stage for a method of the Java API, with the outcome of another stage. */
   public <T> KringleFuture<T> expose(CompletionStage<T> source) {
     return forApi(new NodeFuture<T>(waiter).follow(source));
+  }
+
+  /** Like {@link #expose(CompletionStage)}, for an operation that reports to the given demand. */
+  public <T> KringleFuture<T> expose(CompletionStage<T> source, Demand demand) {
+    return forApi(new NodeFuture<T>(waiter, demand).followGuarded(source));
+  }
+
+  /**
+   * Declares that an operation leaves no effect behind, like a read or a wait, and returns its
+   * future. Any other operation cannot be cancelled once it has begun.
+   */
+  public static <T> KringleFuture<T> harmless(KringleFuture<T> call) {
+    ((NodeFuture<?>) ForwardingStage.unwrap(call)).demand.setHarmless();
+    return call;
   }
 
   /**
@@ -350,7 +377,8 @@ public final class CallQueue {
 
   /**
    * Sets the only listener for the cancellation of a call that the application does not hold yet.
-   * It runs on the thread that cancels, and must not block.
+   * It runs on the thread that cancels, and must not block. It also runs if {@code cancel} comes
+   * too late and returns false; the call must then still complete with its true outcome.
    */
   public void whenCancelled(KringleFuture<?> call, Runnable action) {
     ((NodeFuture<?>) ForwardingStage.unwrap(call)).demand.whenCancelled(action);

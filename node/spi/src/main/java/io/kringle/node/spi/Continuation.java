@@ -35,7 +35,7 @@ final class Continuation<T> {
   <U> ApiFuture<U> continueWith(Function<? super T, ? extends CompletionStage<U>> rest) {
     NodeFuture<U> whole =
         new NodeFuture<U>(result.waiter)
-            .followUnwrapped(taken.thenCompose(ForwardingStage.unwrapping(rest)));
+            .followUnwrapped(taken.continued(ForwardingStage.unwrapping(rest)));
     if (result.isDone() && !callbacks.isOnLoop()) {
       take();
     } else {

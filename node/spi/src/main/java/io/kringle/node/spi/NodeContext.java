@@ -67,9 +67,10 @@ public record NodeContext(
   /** Calls {@link ProtocolStack#listResources}. The result's callbacks run on the event loop. */
   public KringleFuture<MemberList> listResources(
       Role role, List<String> prefixes, Duration timeout) {
-    return calls
-        .<MemberList>ask(
-            Lane.LISTINGS, (stack, done) -> stack.listResources(role, prefixes, timeout, done))
-        .onLoop();
+    return CallQueue.harmless(
+        calls
+            .<MemberList>ask(
+                Lane.LISTINGS, (stack, done) -> stack.listResources(role, prefixes, timeout, done))
+            .onLoop());
   }
 }

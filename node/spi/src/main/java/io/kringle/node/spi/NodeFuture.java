@@ -27,11 +27,14 @@ import org.jspecify.annotations.Nullable;
  * Reading a completed stage with {@code join} or {@code get} does not block, and is allowed on
  * every thread.
  *
- * <p>If the result must be closed, create the future with {@link #own}.
+ * <p>If the result must be closed, create the future with {@link #own}. {@link #cancel} succeeds
+ * only if a {@link Cancellation} does.
  */
-public final class NodeFuture<T> extends CompletableFuture<T> implements KringleFuture<T> {
+public final class NodeFuture<T> extends JoiningFuture<T> implements KringleFuture<T> {
   final Waiter waiter;
-  final Demand demand;
+
+  /** Replaced only before the method that derives this stage returns it. */
+  Demand demand;
 
   /** Null unless this stage may depend on a result that must be closed. */
   private volatile @Nullable Ownership ownership;
@@ -52,6 +55,12 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
   /** Completes this future with the outcome of a stage, and returns it. */
   public NodeFuture<T> follow(CompletionStage<T> stage) {
     return follow(stage, this::settle);
+  }
+
+  /** Like {@link #follow}, for the stage of an operation that reports to this future's demand. */
+  NodeFuture<T> followGuarded(CompletionStage<T> stage) {
+    observe(stage, this::settle);
+    return this;
   }
 
   /** Like {@link #follow}, and fails with the operation's own exception instead of a wrapper. */
@@ -79,7 +88,8 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
   /**
    * Like {@link #follow}, for a result that must be closed. The caller leaves if its wait for this
    * future or a derived stage is interrupted or times out, or if it cancels or completes one of
-   * them. Neither action may block.
+   * them. Neither action may block. A stage of another class must leave no effect behind once they
+   * have run.
    *
    * @param release closes a result that arrives after the caller has left
    * @param withdraw ends the operation early, if the caller leaves before the result arrives
@@ -97,12 +107,17 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
           }
         });
     ownership = resource;
-    passDemand(source);
+    if (source instanceof NodeFuture) {
+      passDemand(source);
+    }
     observe(
         source,
         (value, failure) -> {
           hasArrived.set(true);
           resource.arrived(value);
+          if (failure == null && !demand.hold()) {
+            resource.withdraw();
+          }
           settle(value, failure);
         });
     return this;
@@ -152,9 +167,26 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
   }
 
   private void passDemand(CompletionStage<?> awaited) {
-    if (awaited instanceof NodeFuture<?> future && !future.isDone()) {
-      demand.passTo(future.demand);
+    if (passDemand(demand, awaited, true)) {
+      demand.addEffect();
     }
+  }
+
+  /**
+   * Passes a demand on to a stage, and returns whether that may have an effect which the demand
+   * cannot reach. A stage of another class can stand for any operation.
+   *
+   * @param isOwn whether the stage is Kringle's, and so is a mere value if it is complete
+   */
+  static boolean passDemand(Demand from, CompletionStage<?> awaited, boolean isOwn) {
+    if (!(awaited instanceof NodeFuture<?> future)) {
+      return !(isOwn && awaited instanceof CompletableFuture<?> value && value.isDone());
+    }
+    if (future.isDone()) {
+      return future.demand.mayHaveEffect();
+    }
+    from.passTo(future.demand);
+    return false;
   }
 
   void settle(T value, @Nullable Throwable failure) {
@@ -232,20 +264,29 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
   @Override
   public boolean completeExceptionally(Throwable failure) {
     // A TimeoutException comes from orTimeout.
-    cancelCallIf(failure instanceof TimeoutException);
+    if (failure instanceof TimeoutException && !isDone()) {
+      Cancellation cancellation = new Cancellation(demand);
+      cancellation.stopCalls();
+      cancellation.signal();
+    }
     return withdrawIf(super.completeExceptionally(failure));
   }
 
   @Override
   public boolean cancel(boolean mayInterruptIfRunning) {
-    cancelCallIf(true);
-    return withdrawIf(super.cancel(mayInterruptIfRunning));
-  }
-
-  private void cancelCallIf(boolean hasLeft) {
-    if (hasLeft && !isDone()) {
-      demand.cancel();
+    if (isDone()) {
+      return isCancelled();
     }
+    Cancellation cancellation = new Cancellation(demand);
+    boolean closesResult = resourceOf(this).isPresent();
+    boolean isCancelled = cancellation.tryStop(closesResult) && super.cancel(mayInterruptIfRunning);
+    // Even if it is too late, no wait and no result that must be closed may be left behind.
+    if (!isCancelled && closesResult) {
+      super.completeExceptionally(Ownership.Resource.withdrawn());
+    }
+    cancellation.signal();
+    leave().forEach(Ownership.Resource::withdraw);
+    return isCancelled;
   }
 
   @Override
@@ -422,6 +463,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
               isCalled.set(true);
               return function.apply(first, second);
             });
+    stage.waitForBoth(demand, other);
     Ownership otherOwnership = ownershipOf(other);
     if (ownership == null && otherOwnership == null) {
       return stage;
@@ -443,21 +485,45 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
         : stage;
   }
 
+  @Override
+  <U> CompletableFuture<U> joined(CompletableFuture<U> stage, CompletionStage<?> other) {
+    // If only the other stage is complete, the JDK derives from that one.
+    NodeFuture<U> own =
+        stage instanceof NodeFuture<U> known ? known : new NodeFuture<U>(waiter).follow(stage);
+    own.waitForBoth(demand, other);
+    return own;
+  }
+
+  private void waitForBoth(Demand first, CompletionStage<?> second) {
+    Junction junction = new Junction(first, second);
+    demand = junction;
+    observe(this, (value, failure) -> junction.prune());
+  }
+
+  /** Like {@link #thenCompose}, for the rest of an operation of the API. */
+  <U> NodeFuture<U> continued(Function<? super T, ? extends CompletionStage<U>> rest) {
+    return this.<T, U>composed(rest, true, super::thenCompose);
+  }
+
+  /** Returns the stage through which a composed stage depends on the result of its function. */
+  static <U> CompletionStage<U> continueWith(CompletionStage<U> result, Ownership.Composed both) {
+    CompletionStage<U> next = dependency(result);
+    addReaders(next, 1);
+    both.continueWith(ownershipOf(next));
+    return next;
+  }
+
   /** Derives a stage that also waits for the stage that a function returns. */
   private <A, U> NodeFuture<U> composed(
       Function<? super A, ? extends CompletionStage<U>> function,
+      boolean isOwn,
       Function<Function<A, CompletionStage<U>>, CompletableFuture<U>> compose) {
     Objects.requireNonNull(function, "the function is null");
     Ownership.Composed both = new Ownership.Composed(ownership, null);
-    CompletableFuture<U> stage =
-        compose.apply(argument -> {
-          CompletionStage<U> next = dependency(function.apply(argument));
-          addReaders(next, 1);
-          both.continueWith(ownershipOf(next));
-          passDemand(next);
-          return next;
-        });
-    ((NodeFuture<U>) stage).ownership = both;
+    Composition<A, U> composition = new Composition<>(demand, function, both, isOwn);
+    NodeFuture<U> stage = (NodeFuture<U>) compose.apply(composition);
+    stage.demand = composition;
+    stage.ownership = both;
     return derived(stage);
   }
 
@@ -473,7 +539,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
 
   @Override
   public <U> NodeFuture<U> thenCompose(Function<? super T, ? extends CompletionStage<U>> function) {
-    return this.<T, U>composed(function, super::thenCompose);
+    return this.<T, U>composed(function, false, super::thenCompose);
   }
 
   @Override
@@ -519,7 +585,14 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
   @Override
   public NodeFuture<T> exceptionallyCompose(
       Function<Throwable, ? extends CompletionStage<T>> function) {
-    return this.<Throwable, T>composed(function, super::exceptionallyCompose);
+    return this.<Throwable, T>composed(function, false, super::exceptionallyCompose);
+  }
+
+  @Override
+  public CompletableFuture<T> exceptionallyComposeAsync(
+      Function<Throwable, ? extends CompletionStage<T>> function, Executor executor) {
+    return this.<Throwable, T>composed(
+        function, false, linked -> super.exceptionallyComposeAsync(linked, executor));
   }
 
   @Override
@@ -537,7 +610,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
   public <U> NodeFuture<U> thenComposeAsync(
       Function<? super T, ? extends CompletionStage<U>> function, Executor executor) {
     return this.<T, U>composed(
-        function, linked -> super.thenComposeAsync(linked, guarded(executor)));
+        function, false, linked -> super.thenComposeAsync(linked, guarded(executor)));
   }
 
   @Override
@@ -569,6 +642,12 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
   public <U> CompletableFuture<U> thenComposeAsync(
       Function<? super T, ? extends CompletionStage<U>> function) {
     return thenComposeAsync(function, defaultExecutor());
+  }
+
+  @Override
+  public CompletableFuture<T> exceptionallyComposeAsync(
+      Function<Throwable, ? extends CompletionStage<T>> function) {
+    return exceptionallyComposeAsync(function, defaultExecutor());
   }
 
   @Override

@@ -88,12 +88,13 @@ sealed interface Ownership {
 
     /** Fails the operation's future, and returns false if it is already complete. */
     boolean withdraw() {
-      return !future.isDone()
-          && future.completeExceptionally(
-              new KringleException(
-                  KringleException.Kind.CLOSED,
-                  "the operation was withdrawn because its caller stopped waiting; start it"
-                      + " again"));
+      return !future.isDone() && future.completeExceptionally(withdrawn());
+    }
+
+    static KringleException withdrawn() {
+      return new KringleException(
+          KringleException.Kind.CLOSED,
+          "the operation was withdrawn because its caller stopped waiting; start it again");
     }
 
     /** Releases the resource if it is the given result, which nobody will receive. */

@@ -91,8 +91,13 @@ class NodeFutureOwnershipTest {
     assertThat(events).containsExactly("withdrawn", "released lease");
   }
 
+  /** Those that do not report whether they were in time. */
+  static Stream<Named<Consumer<NodeFuture<String>>>> unconditionalDepartures() {
+    return departures().filter(each -> !each.getName().equals("cancel"));
+  }
+
   @ParameterizedTest
-  @MethodSource("departures")
+  @MethodSource("unconditionalDepartures")
   void releasesResultStillPassingThroughDependentStages(Consumer<NodeFuture<String>> leave) {
     List<Runnable> queued = new ArrayList<>();
     NodeFuture<String> last =
@@ -248,15 +253,16 @@ class NodeFutureOwnershipTest {
   }
 
   @Test
-  void releasesAResultThatWaitsForTheExecutorOfACancelledHandler() {
+  void deliversAResultWhoseHandlerCanNoLongerBeCancelled() {
     List<Runnable> queued = new ArrayList<>();
     CompletableFuture<String> stage =
         owning(() -> {}).handleAsync((it, failure) -> it, queued::add);
     source.complete("lease");
 
-    stage.cancel(false);
+    assertThat(stage.cancel(false)).isFalse();
     queued.forEach(Runnable::run);
 
-    assertThat(events).containsExactly("released lease");
+    assertThat(stage).isCompletedWithValue("lease");
+    assertThat(events).isEmpty();
   }
 }
