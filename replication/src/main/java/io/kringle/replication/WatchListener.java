@@ -1,5 +1,6 @@
 package io.kringle.replication;
 
+import io.kringle.common.Failure;
 import java.util.List;
 
 /** Receives changes of watched keys, on the node's event loop, once the watch is open. */
@@ -14,4 +15,7 @@ public interface WatchListener {
    *     buffered, and the rest is fetched again later
    */
   void onEvents(List<WatchEvent> events, Runnable taken);
+
+  /** Learns that the ring no longer permits the watch, which is now closed. Must not throw. */
+  default void onDenied(Failure denial) {}
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watches keys for an HTTP client, and starts again from all current values if changes are lost.
@@ -31,7 +32,7 @@ final class RestartingWatch {
    * Creates a watch that is not open yet.
    *
    * @param store opens a watch of the store
-   * @param failed runs if the store refuses a watch; no changes follow
+   * @param failed runs if the store refuses or ends a watch; no changes follow
    */
   RestartingWatch(Source store, Listener listener, Consumer<Throwable> failed) {
     this.store = store;
@@ -52,10 +53,16 @@ final class RestartingWatch {
         .whenComplete((watch, failure) -> {
           if (failure == null) {
             opened.complete(watch);
+            var _ = watch.ended().onLoop().exceptionally(this::fail);
           } else {
             failed.accept(failure);
           }
         });
+  }
+
+  private @Nullable Void fail(Throwable reason) {
+    failed.accept(reason);
+    return null;
   }
 
   private CompletionStage<?> deliver(

@@ -1,11 +1,14 @@
 package io.kringle.store.runtime;
 
+import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.StoreChange;
 import io.kringle.StoreWatch;
 import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.io.Logs;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
@@ -21,12 +24,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Notifies an application's listener of changes to watched keys. After a restart of the node, the
@@ -41,6 +45,8 @@ final class LiveWatch implements StoreWatch {
   private final WatchTarget what;
   private final GatewayStore.Listener listener;
   private final Consumer<LiveWatch> whenClosed;
+  private final AtomicBoolean isEnding = new AtomicBoolean();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private volatile @Nullable Watch current;
   private volatile boolean closed;
 
@@ -69,10 +75,11 @@ final class LiveWatch implements StoreWatch {
   }
 
   KringleFuture<Void> open(ResumeToken from) {
-    return calls
-        .<Watch>ask("watch", (stack, done) -> open(stack, from, done))
-        .onLoop()
-        .thenAccept(this::opened);
+    return CallQueue.harmless(
+        calls
+            .<Watch>ask("watch", (stack, done) -> open(stack, from, done))
+            .onLoop()
+            .thenAccept(this::opened));
   }
 
   private void open(ProtocolStack stack, ResumeToken from, Consumer<Result<Watch>> done) {
@@ -85,17 +92,25 @@ final class LiveWatch implements StoreWatch {
       reset(stack);
     }
     WatchListener events =
-        (batch, taken) -> {
-          List<StoreChange> changes = new ArrayList<>(batch.size());
-          String position = GatewayStore.START;
-          for (WatchEvent event : batch) {
-            if (event instanceof WatchEvent.Reached reached) {
-              position = new ResumeToken(ring, reached.position()).format(what);
-            } else {
-              changes.add(change(event));
+        new WatchListener() {
+          @Override
+          public void onEvents(List<WatchEvent> batch, Runnable taken) {
+            List<StoreChange> changes = new ArrayList<>(batch.size());
+            String position = GatewayStore.START;
+            for (WatchEvent event : batch) {
+              if (event instanceof WatchEvent.Reached reached) {
+                position = new ResumeToken(ring, reached.position()).format(what);
+              } else {
+                changes.add(change(event));
+              }
             }
+            deliver(stack, Collections.unmodifiableList(changes), position, taken);
           }
-          deliver(stack, Collections.unmodifiableList(changes), position, taken);
+
+          @Override
+          public void onDenied(Failure denial) {
+            fail(ApiFailures.of(denial));
+          }
         };
     StoreLayer.store(stack).watch(target, events).proceed(done, watch -> watch.whenAdmitted(done));
   }
@@ -107,7 +122,7 @@ final class LiveWatch implements StoreWatch {
   void reopen() {
     var _ =
         calls
-            .<Watch>ask((stack, done) -> {
+            .<Watch>cleanUp((stack, done) -> {
               Watch known = current;
               if (known != null && stack.equals(openedOn)) {
                 done.accept(Result.ok(known));
@@ -120,15 +135,40 @@ final class LiveWatch implements StoreWatch {
             .thenAccept(this::opened)
             .onLoop()
             .exceptionally(failure -> {
-              LOG.warn("cannot resume watch '{}': {}", what.text(), failure.getMessage());
-              throw new CompletionException(failure);
+              KringleException reason = ApiFailures.of(failure);
+              // The node has failed again, and its next restart or its end follows.
+              if (reason.kind() != KringleException.Kind.OUTCOME_UNKNOWN) {
+                fail(reason);
+              }
+              return null;
             });
+  }
+
+  /** Ends the watch although the application has not asked for that. */
+  void fail(KringleException reason) {
+    if (!isEnding.getAndSet(true)) {
+      String message = "the watch of '" + what.text() + "' has ended: " + reason.getMessage();
+      // A stop of the node is no fault, and an HTTP gateway can have a thousand watches.
+      LOG.atLevel(reason.kind() == KringleException.Kind.CLOSED ? Level.INFO : Level.WARN)
+          .log("{}", message);
+      var _ = stop();
+      ended.completeExceptionally(new KringleException(reason.kind(), message, reason));
+    }
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  @Override
+  public KringleFuture<Void> ended() {
+    return CallQueue.harmless(calls.expose(ended));
   }
 
   private void opened(Watch watch) {
     current = watch;
     if (closed) {
-      var _ = cancel();
+      var _ = stop();
     }
   }
 
@@ -174,6 +214,15 @@ final class LiveWatch implements StoreWatch {
 
   @Override
   public KringleFuture<Void> cancel() {
+    boolean isFirst = !isEnding.getAndSet(true);
+    KringleFuture<Void> stopped = stop();
+    if (isFirst) {
+      ended.complete(null);
+    }
+    return stopped;
+  }
+
+  private KringleFuture<Void> stop() {
     closed = true;
     whenClosed.accept(this);
     Watch ending = current;

@@ -116,5 +116,15 @@ public final class StoreFeature implements Feature {
     public void restarted() {
       store.watches().reopen();
     }
+
+    @Override
+    public void failed() {
+      store.watches().close("the node has failed");
+    }
+
+    @Override
+    public void close() {
+      store.watches().close("the node has stopped");
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.store.runtime;
 
+import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.StoreChange;
 import io.kringle.StoreWatch;
@@ -14,14 +15,22 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** Tracks the open watches of the Java API, to reopen them after a restart of the node. */
-record StoreWatches(CallQueue calls, Set<LiveWatch> open) {
+/**
+ * Tracks the open watches of the Java API, to reopen them after a restart of the node, and to end
+ * them with it.
+ *
+ * @param end set once the node ends, for a watch that is still opening
+ */
+record StoreWatches(
+    CallQueue calls, Set<LiveWatch> open, AtomicReference<@Nullable KringleException> end) {
 
   StoreWatches(CallQueue calls) {
-    this(calls, Collections.synchronizedSet(new LinkedHashSet<>()));
+    this(calls, Collections.synchronizedSet(new LinkedHashSet<>()), new AtomicReference<>());
   }
 
   KringleFuture<StoreWatch> open(
@@ -35,7 +44,7 @@ record StoreWatches(CallQueue calls, Set<LiveWatch> open) {
       WatchTarget what, ResumeToken from, GatewayStore.Listener listener, Handlers handlers) {
     LiveWatch watch = new LiveWatch(calls, handlers, what, listener, open::remove);
     KringleFuture<StoreWatch> opening =
-        watch.open(from).onLoop().thenRun(() -> open.add(watch)).onLoop().thenApply(added -> watch);
+        watch.open(from).onLoop().thenRun(() -> add(watch)).onLoop().thenApply(added -> watch);
     return calls.own(opening, StoreWatch::close, watch::close);
   }
 
@@ -62,5 +71,23 @@ record StoreWatches(CallQueue calls, Set<LiveWatch> open) {
 
   void reopen() {
     List.copyOf(open).forEach(LiveWatch::reopen);
+  }
+
+  /** Ends all watches, because the node ends. */
+  void close(String reason) {
+    KringleException closed = new KringleException(KringleException.Kind.CLOSED, reason);
+    end.set(closed);
+    List.copyOf(open).forEach(watch -> watch.fail(closed));
+  }
+
+  private void add(LiveWatch watch) {
+    open.add(watch);
+    KringleException closed = end.get();
+    if (closed != null) {
+      watch.fail(closed);
+    }
+    if (watch.isClosed()) {
+      open.remove(watch);
+    }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.KringleFuture;
 import io.kringle.StoreChange;
 import io.kringle.StoreWatch;
+import io.kringle.node.spi.NodeFuture;
 import io.kringle.store.GatewayStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ final class RestartingWatchTest {
 
   private static final class FakeWatch implements StoreWatch {
     final GatewayStore.Listener listener;
+    final NodeFuture<Void> ended = new NodeFuture<>(() -> {});
     boolean isClosed;
 
     FakeWatch(GatewayStore.Listener listener) {
@@ -37,6 +39,11 @@ final class RestartingWatchTest {
     /** Returns whether the watch may deliver further changes. */
     boolean deliver(StoreChange... changes) {
       return listener.changed(List.of(changes), "position").toCompletableFuture().isDone();
+    }
+
+    @Override
+    public KringleFuture<Void> ended() {
+      return ended;
     }
 
     @Override
@@ -103,6 +110,15 @@ final class RestartingWatchTest {
     taken.complete(null);
 
     assertThat(watches).singleElement().matches(only -> only.isClosed);
+  }
+
+  @Test
+  void watchFailsIfTheStoreEndsIt() {
+    watch.open(GatewayStore.START);
+
+    watches.get(0).ended.completeExceptionally(new IllegalStateException("denied"));
+
+    assertThat(hasFailed).isTrue();
   }
 
   @Test

@@ -1,11 +1,13 @@
 package io.kringle.store.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.KringleStore;
 import io.kringle.NearCacheOptions;
 import io.kringle.StoreChange;
+import io.kringle.StoreWatch;
 import io.kringle.node.ProtocolCrash;
 import io.kringle.testkit.Await;
 import java.nio.file.Path;
@@ -70,6 +72,31 @@ final class StoreWatchTest {
     expect(heard, "reset", "k 2 two", "current");
     join(node.store().delete("k"));
     expect(heard, "k 3 none");
+  }
+
+  @Test
+  void watchOutlastsARestartAndEndsWithAnErrorWhenItsNodeStops() {
+    BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    StoreWatch watch = join(node.store().watch("k", change -> heard.add(text(change))));
+    expect(heard, "k 0 none", "current");
+    ProtocolCrash.of(node);
+    expect(heard, "reset");
+    assertThat(watch.ended().toCompletableFuture()).isNotDone();
+
+    node.close();
+
+    assertThatThrownBy(() -> watch.ended().await(Await.LIMIT))
+        .hasMessage("the watch of 'k' has ended: the node has stopped");
+  }
+
+  @Test
+  void watchEndsNormallyWhenItIsClosed() {
+    StoreWatch watch = join(node.store().watch("k", change -> {}));
+
+    watch.close();
+    node.close();
+
+    assertThat(watch.ended().toCompletableFuture()).isCompleted();
   }
 
   @Test

@@ -319,11 +319,15 @@ final class OpenWatch implements Watch {
   private void onReply(
       WatchRange range, Sent sent, long reserved, Runnable ended, Result<Reply> result) {
     Optional<Failure> denial = result.denial();
+    boolean wasOpen = !isClosed && admission.isEmpty();
     denial.ifPresent(failure -> close());
     Optional<Consumer<Result<Watch>>> waiting = admission;
     admission = Optional.empty();
     waiting.ifPresent(
         done -> done.accept(denial.isPresent() ? Result.failed(denial.get()) : Result.ok(this)));
+    if (wasOpen) {
+      denial.ifPresent(listener::onDenied);
+    }
     if (isClosed) {
       return;
     }
