@@ -70,8 +70,14 @@ public interface KringleMap<V> {
   /** Reads from any replica, without requiring a majority. The entry may be out of date. */
   KringleFuture<MapEntry<V>> getStale(String key);
 
-  /** Reads up to 4 096 keys, and returns the results in the order of the keys. */
+  /**
+   * Reads up to 4 096 keys, and returns the results in the order of the keys. Fails if any key
+   * cannot be read.
+   */
   KringleFuture<List<KeyResult<MapEntry<V>>>> getAll(Collection<String> keys);
+
+  /** Reads many keys like {@link #getAll}, and returns the entry or the failure of each. */
+  KringleFuture<List<KeyResult<MapEntry<V>>>> getEach(Collection<String> keys);
 
   /** Reads one page of the keys with a prefix; see {@link #scan(ScanOptions)}. */
   default KringleFuture<MapPage<V>> scan(Optional<String> after, String prefix, int limit) {
@@ -127,8 +133,14 @@ public interface KringleMap<V> {
     return put(key, value, WriteCondition.version(version), Optional.empty());
   }
 
-  /** Writes up to 4 096 keys independently, and returns the results in iteration order. */
+  /**
+   * Writes up to 4 096 keys independently, and returns the results in iteration order. Fails like
+   * {@link KringleStore#writeAll} if any key fails.
+   */
   KringleFuture<List<KeyResult<WriteResult>>> putAll(Map<String, ? extends V> values);
+
+  /** Writes many keys like {@link #putAll}, and returns the result or the failure of each. */
+  KringleFuture<List<KeyResult<WriteResult>>> putEach(Map<String, ? extends V> values);
 
   /** Deletes a value. {@link WriteResult#written} is false if the key had none. */
   KringleFuture<WriteResult> delete(String key);

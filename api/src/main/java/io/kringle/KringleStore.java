@@ -138,10 +138,10 @@ public interface KringleStore {
    * each of those pages. Every key is deleted as by {@link #delete}, so watches see each delete.
    *
    * <p>The operation is not atomic. On success, every key that had a value throughout the call has
-   * been deleted once, but a value that is written during the call may remain. A failure, even
-   * {@code UNAVAILABLE} or {@code FENCED}, ends the operation at the current page: earlier pages
-   * and any part of that page are deleted, and the message says how many keys. It is safe to repeat
-   * the call.
+   * been deleted once, but a value that is written during the call may remain. A failure ends the
+   * operation at the current page. If keys have been deleted by then, the kind is {@code
+   * OUTCOME_UNKNOWN} or {@code FENCED}, and the message says how many. It is safe to repeat the
+   * call.
    *
    * @param prefix must not be empty or start with {@link Names#INTERNAL}. Kringle's own records are
    *     never deleted
@@ -171,24 +171,36 @@ public interface KringleStore {
    * Reads many keys, each like {@link #get}. This sends one request per leader, and is much faster
    * than individual reads. The result is not a snapshot: each key is read at its own point in time.
    *
+   * @param keys at most 4 096, with values that total at most 64 MiB
+   * @return the results in the order of the keys, none of which is a failure. If a key cannot be
+   *     read, the stage fails with that key's kind
+   */
+  KringleFuture<List<KeyResult<StoreEntry>>> getAll(Collection<String> keys);
+
+  /**
+   * Reads many keys like {@link #getAll}, and returns the entry or the failure of each.
+   *
    * @param keys at most 4 096. Once the values total 64 MiB, the remaining keys fail with {@code
    *     TOO_LARGE}
    * @return the results in the order of the keys. The stage itself fails with {@code INVALID} if
    *     there are too many keys, or with {@code OVERLOADED}
    */
-  KringleFuture<List<KeyResult<StoreEntry>>> getAll(Collection<String> keys);
+  KringleFuture<List<KeyResult<StoreEntry>>> getEach(Collection<String> keys);
 
   /**
-   * Writes many keys, each like {@link #put(String, byte[])}.
+   * Writes many keys, each like {@link #put(String, byte[])}. It fails like {@link #writeAll} if
+   * any key fails.
    *
    * @param values subject to the limits of {@link #writeAll}
-   * @return the results as for {@link #writeAll}, in the iteration order of the map
+   * @return the results in the iteration order of the map
    */
   default KringleFuture<List<KeyResult<WriteResult>>> putAll(Map<String, byte[]> values) {
-    return writeAll(
-        values.entrySet().stream()
-            .map(each -> StoreWrite.put(each.getKey(), each.getValue()))
-            .toList());
+    return writeAll(puts(values));
+  }
+
+  /** Writes many keys like {@link #putAll}, and returns each result like {@link #writeEach}. */
+  default KringleFuture<List<KeyResult<WriteResult>>> putEach(Map<String, byte[]> values) {
+    return writeEach(puts(values));
   }
 
   /**
@@ -196,11 +208,24 @@ public interface KringleStore {
    * and is much faster than individual writes. The batch is not a transaction: some writes may
    * succeed while others fail. Several writes to the same key take effect in no particular order.
    *
+   * <p>If any key fails, the stage fails, with that key's exception as the cause. The kind is
+   * {@code FENCED} if a key was fenced, or else {@code OUTCOME_UNKNOWN} if some keys were or may
+   * have been written. With any other kind, nothing was written. A condition that does not hold is
+   * no failure; see {@link WriteResult#written}.
+   *
    * @param writes at most 4 096, with values that total at most 64 MiB
+   * @return the results in the order of the writes, none of which is a failure
+   */
+  KringleFuture<List<KeyResult<WriteResult>>> writeAll(List<StoreWrite> writes);
+
+  /**
+   * Writes and deletes many keys like {@link #writeAll}, and returns the result or the failure of
+   * each. The stage succeeds even if all keys have failed.
+   *
    * @return the results in the order of the writes. If the stage itself fails, with {@code
    *     INVALID}, {@code TOO_LARGE} or {@code OVERLOADED}, nothing was written
    */
-  KringleFuture<List<KeyResult<WriteResult>>> writeAll(List<StoreWrite> writes);
+  KringleFuture<List<KeyResult<WriteResult>>> writeEach(List<StoreWrite> writes);
 
   /** Writes a value, replacing any current value. */
   default KringleFuture<WriteResult> put(String key, byte[] value) {
@@ -446,7 +471,7 @@ public interface KringleStore {
   /**
    * Watches a key. The listener first receives the current entry and then the changes, even across
    * node failures. It always receives the latest state, but may miss intermediate states that
-   * follow each other quickly.
+   * follow each other quickly. {@link StoreWatch#ended} reports an end that you did not ask for.
    *
    * @param listener is called sequentially for each change, and may block
    * @return a stage that completes when the watch is open; fails with {@code OVERLOADED} if this
@@ -519,6 +544,12 @@ public interface KringleStore {
       WriteCondition condition,
       Optional<Duration> timeToLive,
       Optional<String> contentType);
+
+  private static List<StoreWrite> puts(Map<String, byte[]> values) {
+    return values.entrySet().stream()
+        .map(each -> StoreWrite.put(each.getKey(), each.getValue()))
+        .toList();
+  }
 
   private static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);

@@ -57,6 +57,7 @@ public final class LoadBatch {
     Target RECORDS =
         (node, rows) ->
             node.post(StorePaths.BATCH)
+                .header(StoreJson.RESULTS_HEADER, Optional.of(StoreJson.EACH))
                 .json(new StoreJson.Batch(rows.stream().map(Row::put).toList()));
 
     /** Builds the idempotent request for some rows. Its response must bind to {@code Results}. */

@@ -14,6 +14,11 @@ public final class StoreJson {
   /** The header with the fencing token of a write, or with the fence of a record that was read. */
   public static final String FENCE_HEADER = "Kringle-Fence";
 
+  /** With the value {@link #EACH}, asks for status 200 even if operations of a batch fail. */
+  public static final String RESULTS_HEADER = "Kringle-Results";
+
+  public static final String EACH = "each";
+
   private StoreJson() {}
 
   /**
@@ -93,6 +98,9 @@ public final class StoreJson {
 
   /** The response to a batch or a transaction, in the order of the operations. */
   public record Results(List<Result> results) {}
+
+  /** The response to a batch in which an operation has failed. */
+  public record BatchProblem(@JsonUnwrapped ProblemJson problem, Optional<List<Result>> results) {}
 
   /** The result of an operation; {@code type} and {@code detail} describe a failure. */
   public record Result(

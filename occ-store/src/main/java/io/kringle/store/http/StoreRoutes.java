@@ -161,10 +161,11 @@ public final class StoreRoutes implements RouteProvider {
                 READ,
                 "reads, writes and deletes [many records](#batches)")
             .scope(Scope.HANDLER, WRITE)
-            .statuses(200, 413, 415)
-            .headers(FENCING_TOKEN, IdempotencyKey.HEADER)
+            .statuses(200, 412, 413, 415)
+            .headers(FENCING_TOKEN, IdempotencyKey.HEADER, text(StoreJson.RESULTS_HEADER))
             .accepts(StoreJson.Batch.class)
             .returns(StoreJson.Results.class)
+            .returns(Body.problem(StoreJson.BatchProblem.class), 400, 403, 412, 413, 503, 504)
             .to(BatchHandler::handle),
         post("transact", StorePaths.TRANSACTIONS, READ, "runs a [transaction](#transactions)")
             .scope(Scope.HANDLER, WRITE)

@@ -23,6 +23,7 @@ import io.kringle.common.Bytes;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
+import io.kringle.store.BatchFailure;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -91,8 +92,13 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
 
   @Override
   public KringleFuture<List<KeyResult<MapEntry<V>>>> getAll(Collection<String> keys) {
+    return getEach(keys).onLoop().thenApply(BatchFailure::requireNone);
+  }
+
+  @Override
+  public KringleFuture<List<KeyResult<MapEntry<V>>>> getEach(Collection<String> keys) {
     return decoded(
-        store.getAll(keys.stream().map(this::storeKey).toList()),
+        store.getEach(keys.stream().map(this::storeKey).toList()),
         results -> results(results, this::entry));
   }
 
@@ -155,10 +161,15 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
 
   @Override
   public KringleFuture<List<KeyResult<WriteResult>>> putAll(Map<String, ? extends V> values) {
+    return putEach(values).onLoop().thenApply(BatchFailure::requireNone);
+  }
+
+  @Override
+  public KringleFuture<List<KeyResult<WriteResult>>> putEach(Map<String, ? extends V> values) {
     return store
         .calls()
         .validating(
-            () -> store.writeAll(values.entrySet().stream().map(this::write).toList(), Bytes::of))
+            () -> store.writeEach(values.entrySet().stream().map(this::write).toList(), Bytes::of))
         .onLoop()
         .thenApply(results -> results(results, Function.identity()));
   }

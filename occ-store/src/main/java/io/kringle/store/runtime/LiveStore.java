@@ -29,6 +29,7 @@ import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Demand;
 import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
@@ -41,6 +42,7 @@ import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Arc;
+import io.kringle.store.BatchFailure;
 import io.kringle.store.protocol.KeyValues;
 import io.kringle.store.protocol.OneShotTransaction;
 import io.kringle.store.protocol.TransactionBody;
@@ -140,22 +142,25 @@ record LiveStore(
   @Override
   public KringleFuture<StoreEntry> get(String key) {
     Arguments.key(key);
-    return calls
-        .<KeyValues.Entry>ask(
-            ApiOperation.of("get", "", key), (stack, done) -> values.apply(stack).get(key, done))
-        .onLoop()
-        .thenApply(KeyValues.Entry::toStoreEntry);
+    return CallQueue.harmless(
+        calls
+            .<KeyValues.Entry>ask(
+                ApiOperation.of("get", "", key),
+                (stack, done) -> values.apply(stack).get(key, done))
+            .onLoop()
+            .thenApply(KeyValues.Entry::toStoreEntry));
   }
 
   @Override
   public KringleFuture<StoreEntry> getStale(String key) {
     Arguments.key(key);
-    return calls
-        .<KeyValues.Entry>ask(
-            ApiOperation.of("get_stale", "", key),
-            (stack, done) -> StoreLayer.store(stack).getStale(key, done))
-        .onLoop()
-        .thenApply(KeyValues.Entry::toStoreEntry);
+    return CallQueue.harmless(
+        calls
+            .<KeyValues.Entry>ask(
+                ApiOperation.of("get_stale", "", key),
+                (stack, done) -> StoreLayer.store(stack).getStale(key, done))
+            .onLoop()
+            .thenApply(KeyValues.Entry::toStoreEntry));
   }
 
   @Override
@@ -177,23 +182,25 @@ record LiveStore(
   /** Reads a page. A partial scan first finds out which ranges are unavailable. */
   private KringleFuture<StorePage> page(ScanOptions options, boolean keysOnly) {
     Objects.requireNonNull(options, "the options are null");
-    return calls.ask(
-        "scan",
-        (stack, done) -> {
-          Consumer<List<Arc>> scan =
-              skipped -> StoreLayer.store(stack).scan(options, keysOnly, skipped, done);
-          if (options.partial()) {
-            stack.unavailableRanges(options.after().isPresent(), scan);
-          } else {
-            scan.accept(List.of());
-          }
-        });
+    return CallQueue.harmless(
+        calls.ask(
+            "scan",
+            (stack, done) -> {
+              Consumer<List<Arc>> scan =
+                  skipped -> StoreLayer.store(stack).scan(options, keysOnly, skipped, done);
+              if (options.partial()) {
+                stack.unavailableRanges(options.after().isPresent(), scan);
+              } else {
+                scan.accept(List.of());
+              }
+            }));
   }
 
   @Override
   public KringleFuture<Long> count(String prefix) {
     Arguments.key(prefix);
-    return calls.ask("count", (stack, done) -> StoreLayer.store(stack).count(prefix, done));
+    return CallQueue.harmless(
+        calls.ask("count", (stack, done) -> StoreLayer.store(stack).count(prefix, done)));
   }
 
   @Override
@@ -226,7 +233,7 @@ record LiveStore(
         };
     KringleFuture<Long> result = calls.expose(walk(Optional.empty(), prefix, unlessCancelled, 0));
     calls.whenCancelled(result, () -> isCancelled.set(true));
-    return result;
+    return CallQueue.harmless(result);
   }
 
   private CompletionStage<Long> walk(
@@ -246,24 +253,36 @@ record LiveStore(
 
   @Override
   public KringleFuture<List<KeyResult<StoreEntry>>> getAll(Collection<String> keys) {
+    return getEach(keys).onLoop().thenApply(BatchFailure::requireNone);
+  }
+
+  @Override
+  public KringleFuture<List<KeyResult<StoreEntry>>> getEach(Collection<String> keys) {
     List<String> asked = List.copyOf(keys);
-    return calls
-        .<List<Result<KeyValues.Entry>>>ask(
-            "get_all", (stack, done) -> values.apply(stack).getAll(asked, done))
-        .onLoop()
-        .thenApply(found ->
-            IntStream.range(0, asked.size())
-                .mapToObj(i -> result(asked.get(i), found.get(i), KeyValues.Entry::toStoreEntry))
-                .toList());
+    return CallQueue.harmless(
+        calls
+            .<List<Result<KeyValues.Entry>>>ask(
+                "get_all", (stack, done) -> values.apply(stack).getAll(asked, done))
+            .onLoop()
+            .thenApply(found ->
+                IntStream.range(0, asked.size())
+                    .mapToObj(
+                        i -> result(asked.get(i), found.get(i), KeyValues.Entry::toStoreEntry))
+                    .toList()));
   }
 
   @Override
   public KringleFuture<List<KeyResult<WriteResult>>> writeAll(List<StoreWrite> writes) {
-    return writeAll(writes, Arguments::copy);
+    return writeEach(writes).onLoop().thenApply(BatchFailure::requireNone);
+  }
+
+  @Override
+  public KringleFuture<List<KeyResult<WriteResult>>> writeEach(List<StoreWrite> writes) {
+    return writeEach(writes, Arguments::copy);
   }
 
   /** The function copies the arrays, unless a serializer has just made them. */
-  KringleFuture<List<KeyResult<WriteResult>>> writeAll(
+  KringleFuture<List<KeyResult<WriteResult>>> writeEach(
       List<StoreWrite> writes, Function<byte[], Bytes> take) {
     return calls.validating(() -> {
       List<Write> asked = writes.stream().map(each -> stamped(write(each, take))).toList();
@@ -313,18 +332,21 @@ record LiveStore(
     Arguments.key(key);
     UpdateFunction function =
         new UpdateFunction(
-            CallerContext.capture().function(change), new FailureDetails(), new AtomicBoolean());
+            CallerContext.capture().function(change),
+            new FailureDetails(),
+            Demand.deferred(),
+            token > 0);
     UpdateOptions options = UpdateOptions.DEFAULT.guardedBy(token);
     KringleFuture<KeyValues.Updated> call =
         calls.ask(
             ApiOperation.of("update", "", key),
             UpdateFunction.lane(),
             function.details()::exception,
+            function.demand(),
             (stack, done) ->
                 values
                     .apply(stack)
                     .update(key, function.on(updates, calls, stack, done), options, done));
-    calls.whenCancelled(call, () -> function.isCancelled().set(true));
     return call.onLoop()
         .thenApply(
             updated -> new UpdateResult<>(updated.written(), updated.entry().toStoreEntry()));
@@ -341,9 +363,9 @@ record LiveStore(
               ApiOperation.of("transact"),
               Lane.of("transact"),
               runs::exception,
+              runs.demand(),
               (stack, done) ->
                   values.apply(stack).transact(runs.on(transactions, stack, done), done));
-      calls.whenCancelled(call, runs::cancel);
       return call.onLoop().thenApply(TransactionBody.Committed::result);
     });
   }
@@ -359,7 +381,9 @@ record LiveStore(
       if (violation.isPresent()) {
         return calls.failed(ApiFailures.of(violation.get()));
       }
-      return calls.ask("commit", (stack, done) -> body.commit(values.apply(stack), done));
+      KringleFuture<CommitResult> call =
+          calls.ask("commit", (stack, done) -> body.commit(values.apply(stack), done));
+      return writes.isEmpty() ? CallQueue.harmless(call) : call;
     });
   }
 

@@ -4,7 +4,6 @@ import io.kringle.DeletedPage;
 import io.kringle.KeyPage;
 import io.kringle.KeyResult;
 import io.kringle.KringleException;
-import io.kringle.KringleException.Kind;
 import io.kringle.KringleFuture;
 import io.kringle.KringleStore;
 import io.kringle.Names;
@@ -13,7 +12,9 @@ import io.kringle.StoreWrite;
 import io.kringle.WriteResult;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Demand;
 import io.kringle.node.spi.admission.CallWindows;
+import io.kringle.store.BatchFailure;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -30,6 +31,7 @@ final class PrefixDeletion {
   private final ScanOptions options;
   private final boolean allPages;
   private final CompletableFuture<DeletedPage> result = new CompletableFuture<>();
+  private final Demand demand = Demand.deferred();
   private long deleted;
   private volatile boolean isCancelled;
   private volatile @Nullable KringleFuture<KeyPage> scan;
@@ -44,7 +46,7 @@ final class PrefixDeletion {
       KringleStore store, CallQueue calls, ScanOptions options, boolean allPages) {
     return calls.validating(() -> {
       PrefixDeletion deletion = new PrefixDeletion(store, options, allPages);
-      KringleFuture<DeletedPage> result = calls.expose(deletion.start());
+      KringleFuture<DeletedPage> result = calls.expose(deletion.start(), deletion.demand);
       calls.whenCancelled(result, deletion::cancel);
       return result;
     });
@@ -72,11 +74,7 @@ final class PrefixDeletion {
     var _ =
         listing
             .onLoop()
-            .thenCompose(page ->
-                store
-                    .writeAll(page.keys().stream().map(StoreWrite::delete).toList())
-                    .onLoop()
-                    .thenAccept(outcomes -> pageEnded(outcomes, page.next())))
+            .thenCompose(this::delete)
             .onLoop()
             .exceptionally(thrown -> {
               fail(
@@ -85,6 +83,16 @@ final class PrefixDeletion {
                       : ApiFailures.of(thrown));
               return null;
             });
+  }
+
+  private KringleFuture<Void> delete(KeyPage page) {
+    if (!demand.beginEffect()) {
+      throw ApiFailures.of(CallWindows.CANCELLED);
+    }
+    return store
+        .writeEach(page.keys().stream().map(StoreWrite::delete).toList())
+        .onLoop()
+        .thenAccept(outcomes -> pageEnded(outcomes, page.next()));
   }
 
   /** Stops before the next page is deleted. */
@@ -97,13 +105,8 @@ final class PrefixDeletion {
   }
 
   private void pageEnded(List<KeyResult<WriteResult>> outcomes, Optional<String> next) {
-    deleted +=
-        outcomes.stream()
-            .flatMap(each -> each.value().stream())
-            .filter(WriteResult::written)
-            .count();
-    Optional<KringleException> failure =
-        outcomes.stream().flatMap(each -> each.failure().stream()).findFirst();
+    deleted += BatchFailure.written(outcomes);
+    Optional<KringleException> failure = BatchFailure.of(outcomes);
     if (failure.isPresent()) {
       fail(failure.get());
     } else if (allPages && next.isPresent()) {
@@ -115,8 +118,6 @@ final class PrefixDeletion {
 
   private void fail(KringleException cause) {
     String message = "stopped after deleting " + deleted + " keys: " + cause.getMessage();
-    boolean deniesEffect = cause.kind() == Kind.CLOSED || cause.kind() == Kind.PERMISSION_DENIED;
-    Kind kind = deniesEffect ? Kind.OUTCOME_UNKNOWN : cause.kind();
-    result.completeExceptionally(deleted == 0 ? cause : new KringleException(kind, message, cause));
+    result.completeExceptionally(deleted == 0 ? cause : BatchFailure.afterWrites(message, cause));
   }
 }

@@ -7,6 +7,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Demand;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.CallWindows;
 import io.kringle.store.protocol.KeyValues;
@@ -32,7 +33,7 @@ final class TransactionFunction<T> {
   /** The latest exception of the function, keyed by the failure that reports it. */
   private volatile Optional<Map.Entry<Failure, Throwable>> thrown = Optional.empty();
 
-  private volatile boolean isCancelled;
+  private final Demand demand = Demand.deferred();
 
   TransactionFunction(Function<Transaction, T> function, CallQueue calls, long token) {
     this.function = Objects.requireNonNull(function, "the function is null");
@@ -48,30 +49,33 @@ final class TransactionFunction<T> {
     }
   }
 
-  /** Keeps the function from beginning again, and discards the writes of a run in progress. */
-  void cancel() {
-    isCancelled = true;
+  /** Returns the demand of the call, which can be cancelled except while it commits writes. */
+  Demand demand() {
+    return demand;
   }
 
   /** Returns the body for one instance of the node. */
   TransactionBody<T> on(Executor threads, ProtocolStack stack, Consumer<?> call) {
-    return (reader, done) ->
-        threads.execute(() -> {
-          LiveTransaction transaction =
-              new LiveTransaction(keys -> read(stack, reader, keys), token);
-          TransactionBody.Decision<T> decision =
-              transaction.end(
-                  isCancelled ? Result.failed(CallWindows.CANCELLED) : apply(transaction));
-          calls.enter(
-              stack,
-              () -> {
-                CallWindows.resume(call);
-                done.accept(
-                    isCancelled
-                        ? TransactionBody.Decision.failed(CallWindows.CANCELLED)
-                        : decision);
-              });
-        });
+    return (reader, done) -> {
+      if (token == 0) {
+        // An attempt that has conflicted leaves nothing behind, unless it has raised a fence.
+        demand.retractEffect();
+      }
+      threads.execute(() -> {
+        LiveTransaction transaction = new LiveTransaction(keys -> read(stack, reader, keys), token);
+        TransactionBody.Decision<T> decision =
+            transaction.end(
+                demand.isStopped() ? Result.failed(CallWindows.CANCELLED) : apply(transaction));
+        calls.enter(
+            stack,
+            () -> {
+              CallWindows.resume(call);
+              boolean mayCommit = decision.writes().isEmpty() || demand.beginEffect();
+              done.accept(
+                  mayCommit ? decision : TransactionBody.Decision.failed(CallWindows.CANCELLED));
+            });
+      });
+    };
   }
 
   /** The transaction has been admitted as a call, so its reads do not count against the limit. */

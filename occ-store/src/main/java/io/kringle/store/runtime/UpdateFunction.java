@@ -8,6 +8,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Demand;
 import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.CallWindows;
@@ -16,7 +17,6 @@ import io.kringle.spi.MediaType;
 import io.kringle.store.protocol.KeyValues;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -24,12 +24,15 @@ import java.util.function.Function;
  * Runs the application's function for one read-modify-write, and translates its exceptions.
  *
  * @param details receives the exception if the function throws
- * @param isCancelled once set, the function does not begin again, and its result is not written
+ * @param demand once it is stopped, the function does not begin again, and its result is not
+ *     written
+ * @param isGuarded whether each attempt raises a fence, even if it conflicts or writes nothing
  */
 record UpdateFunction(
     Function<StoreEntry, Update<byte[]>> change,
     FailureDetails details,
-    AtomicBoolean isCancelled) {
+    Demand demand,
+    boolean isGuarded) {
   private static final Failure CANCELLED = Failure.of(Failure.Kind.CLOSED, "was cancelled");
   private static final ThreadLocal<Boolean> IS_RUNNING = ThreadLocal.withInitial(() -> false);
 
@@ -48,17 +51,22 @@ record UpdateFunction(
   /** Returns a resolver that runs on a handler thread, and passes its result back to the stack. */
   KeyValues.AsyncResolver on(
       Executor threads, CallQueue calls, ProtocolStack stack, Consumer<?> call) {
-    return (current, done) ->
-        threads.execute(() -> {
-          Result<Update<Bytes>> made =
-              isCancelled.get() ? Result.failed(CANCELLED) : resolve(current);
-          calls.enter(
-              stack,
-              () -> {
-                CallWindows.resume(call);
-                done.accept(isCancelled.get() ? Result.failed(CANCELLED) : made);
-              });
-        });
+    return (current, done) -> {
+      if (!isGuarded) {
+        // An earlier attempt has conflicted, if there was one.
+        demand.retractEffect();
+      }
+      threads.execute(() -> {
+        Result<Update<Bytes>> made =
+            demand.isStopped() ? Result.failed(CANCELLED) : resolve(current);
+        calls.enter(
+            stack,
+            () -> {
+              CallWindows.resume(call);
+              done.accept(!made.isOk() || demand.beginEffect() ? made : Result.failed(CANCELLED));
+            });
+      });
+    };
   }
 
   // Justification for the broad catch: the caller of the update gets the exception as a cause.

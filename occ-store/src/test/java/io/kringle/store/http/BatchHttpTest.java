@@ -32,7 +32,7 @@ final class BatchHttpTest extends GatewayFixture {
   }
 
   private static JsonNode results(String operations) {
-    HttpResponse<String> answer = batch(operations);
+    HttpResponse<String> answer = send(batch(node, operations).header("Kringle-Results", "each"));
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     return json(answer).path("results");
   }
@@ -103,6 +103,34 @@ final class BatchHttpTest extends GatewayFixture {
     assertThat(results.get(0).path("type").asText()).isEqualTo("urn:kringle:invalid");
     assertThat(results.get(1).path("status").asInt()).isEqualTo(400);
     assertThat(results.get(2).path("status").asInt()).isEqualTo(201);
+  }
+
+  @Test
+  void failsIfAnOperationFailsAndTellsWhetherOthersWereWritten() {
+    String invalid = "{\"put\":\"" + "k".repeat(1_025) + "\",\"value\":\"\"}";
+
+    HttpResponse<String> partial = batch(invalid + ",{\"put\":\"batch-part\",\"value\":\"\"}");
+
+    assertProblem(partial, 504);
+    assertThat(json(partial).path("detail").asText())
+        .startsWith("1 of 2 keys failed, and 1 were written");
+    assertThat(json(partial).path("results").findValuesAsText("status"))
+        .containsExactly("400", "201");
+    assertProblem(batch(invalid + ",{\"get\":\"batch-part\"}"), 400);
+  }
+
+  @Test
+  void succeedsDespiteAbsentKeysAndFailedConditions() {
+    HttpResponse<String> answer =
+        batch("{\"get\":\"absent-1\"},{\"put\":\"absent-2\",\"value\":\"\",\"ifPresent\":true}");
+
+    assertThat(answer.statusCode()).isEqualTo(200);
+    assertThat(json(answer).findValuesAsText("status")).containsExactly("404", "412");
+  }
+
+  @Test
+  void refusesAnUnknownKindOfResults() {
+    assertProblem(send(batch(node, "").header("Kringle-Results", "some")), 400);
   }
 
   @Test

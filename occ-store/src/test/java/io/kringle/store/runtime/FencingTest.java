@@ -72,9 +72,10 @@ final class FencingTest {
             older.map("m", Integer.class).put("k", 2),
             map.update("k", old -> Update.set(2)),
             map.raiseFence("k", 3),
+            map.putAll(Map.of("k", 2, "m", 2)),
             map.clear())
         .forEach(FencingTest::assertFenced);
-    List<KeyResult<WriteResult>> batch = map.putAll(new TreeMap<>(Map.of("k", 2, "l", 2))).await();
+    List<KeyResult<WriteResult>> batch = map.putEach(new TreeMap<>(Map.of("k", 2, "l", 2))).await();
 
     assertThat(batch.get(0).failure().map(KringleException::kind))
         .contains(KringleException.Kind.FENCED);
