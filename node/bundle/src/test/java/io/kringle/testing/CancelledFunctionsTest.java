@@ -86,14 +86,14 @@ final class CancelledFunctionsTest {
     map(node).put("b", "old").await();
     Map<String, Long> before = versions();
 
-    assertThat(runsIfCancelledMeanwhile(STOPPED.get(method))).isOne();
+    assertThat(runsIfCancelledMeanwhile(STOPPED.get(method), true)).isOne();
     assertThat(versions()).isEqualTo(before);
   }
 
   @ParameterizedTest
   @MethodSource("loads")
-  void aLoadStillServesOtherCallers(String method) {
-    assertThat(runsIfCancelledMeanwhile(LOADS.get(method))).isOne();
+  void aLoadCannotBeCancelledOnceItsLoaderRuns(String method) {
+    assertThat(runsIfCancelledMeanwhile(LOADS.get(method), false)).isOne();
     assertThat(cache(node).get("a").await()).contains("loaded");
   }
 
@@ -115,7 +115,7 @@ final class CancelledFunctionsTest {
         .anyMatch(type -> type.isAnnotationPresent(FunctionalInterface.class));
   }
 
-  private int runsIfCancelledMeanwhile(Call call) {
+  private int runsIfCancelledMeanwhile(Call call, boolean isInTime) {
     AtomicInteger runs = new AtomicInteger();
     CompletableFuture<CompletableFuture<?>> result = new CompletableFuture<>();
     Runnable cancel =
@@ -125,7 +125,8 @@ final class CancelledFunctionsTest {
         };
     result.complete(call.apply(node, cancel).toCompletableFuture());
     ring.run(SETTLE);
-    assertThat(result.join()).isCancelled();
+    assertThat(result.join()).isDone();
+    assertThat(result.join().isCancelled()).isEqualTo(isInTime);
     return runs.get();
   }
 

@@ -1,8 +1,10 @@
 package io.kringle.workloads.store;
 
 import io.kringle.KringleException;
+import io.kringle.KringleFuture;
 import io.kringle.sim.Figure;
 import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Cancellations;
 import io.kringle.sim.fleet.RingContext;
 import io.kringle.sim.fleet.SimulatedMachine;
 import io.kringle.testkit.history.Operation;
@@ -15,7 +17,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -52,6 +53,7 @@ final class StoreHistory {
           CONFLICT,
           UNAVAILABLE,
           UNKNOWN,
+          Cancellations.CANCELLED,
           LOST_WRITES,
           WITHIN_REACH,
           LATE_SHARE,
@@ -76,7 +78,8 @@ final class StoreHistory {
     OK,
     CONFLICT,
     UNAVAILABLE,
-    UNKNOWN
+    UNKNOWN,
+    CANCELLED
   }
 
   /**
@@ -117,14 +120,14 @@ final class StoreHistory {
 
     /** Records the outcome of the request's call. */
     <T> Request follow(
-        CompletionStage<T> call,
+        KringleFuture<T> call,
         Function<T, Answer> answer,
         Function<T, List<Observation>> succeeded,
         Function<Outcome, List<Observation>> failed) {
       context.follow(
           at,
           "an operation of client " + client,
-          call,
+          Cancellations.sometimes(context, at, call),
           value -> end(answer.apply(value), succeeded.apply(value)),
           failure -> end(answer(failure), failed.apply(outcome(failure))));
       return this;
@@ -143,12 +146,18 @@ final class StoreHistory {
       open.remove(this);
       long ended = context.now();
       what.forEach(each -> operations.add(each.operation(client, asked, ended)));
+      if (answer != Answer.CANCELLED) {
+        count(answer, ended);
+      }
+    }
+
+    private void count(Answer answer, long ended) {
       context.count(OPERATIONS);
       context.count(
           switch (answer) {
             case OK -> OK;
             case CONFLICT -> CONFLICT;
-            case UNAVAILABLE -> UNAVAILABLE;
+            case UNAVAILABLE, CANCELLED -> UNAVAILABLE;
             case UNKNOWN -> UNKNOWN;
           },
           1);
@@ -169,7 +178,7 @@ final class StoreHistory {
     return switch (failure.kind()) {
       case OUTCOME_UNKNOWN -> Answer.UNKNOWN;
       case RETRIES_EXHAUSTED, NOT_A_NUMBER, OVERFLOW -> Answer.CONFLICT;
-      default -> Answer.UNAVAILABLE;
+      default -> Cancellations.isCancellation(failure) ? Answer.CANCELLED : Answer.UNAVAILABLE;
     };
   }
 

@@ -8,13 +8,13 @@ import io.kringle.Transaction;
 import io.kringle.sim.Figure;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Cancellations;
 import io.kringle.sim.fleet.RingContext;
 import io.kringle.workloads.transactions.ListTransaction.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -59,11 +59,11 @@ final class ClientCall {
 
   /** Ends the call with the outcome of its last request. */
   <T> void follow(
-      CompletionStage<T> request, Consumer<T> succeeded, Consumer<KringleException> failed) {
+      KringleFuture<T> request, Consumer<T> succeeded, Consumer<KringleException> failed) {
     context.follow(
         node,
         "a transaction",
-        request,
+        Cancellations.sometimes(context, node, request),
         succeeded.andThen(value -> end(Outcome.COMMITTED)),
         failed.andThen(failure -> end(outcomeOf(failure))));
   }

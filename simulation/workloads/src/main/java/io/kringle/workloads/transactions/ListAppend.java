@@ -1,5 +1,6 @@
 package io.kringle.workloads.transactions;
 
+import io.kringle.KeyResult;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleStore;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /**
@@ -120,7 +120,7 @@ final class ListAppend {
 
   /** Records each list of steps as a transaction of the call, whose result are the entries read. */
   private void record(
-      ClientCall call, List<List<Step>> transactions, CompletionStage<List<StoreEntry>> result) {
+      ClientCall call, List<List<Step>> transactions, KringleFuture<List<StoreEntry>> result) {
     List<Integer> indexes = transactions.stream().map(this::begin).toList();
     call.follow(
         result,
@@ -146,10 +146,7 @@ final class ListAppend {
   private static KringleFuture<List<StoreEntry>> entries(ClientCall call, List<String> names) {
     return call.store()
         .getAll(names)
-        .thenApply(results ->
-            results.stream()
-                .map(result -> result.value().orElseThrow(() -> result.failure().orElseThrow()))
-                .toList());
+        .thenApply(results -> results.stream().map(KeyResult::get).toList());
   }
 
   private void scan(ClientCall call, List<Integer> keys) {

@@ -9,6 +9,7 @@ import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.sim.Figure;
 import io.kringle.sim.fleet.Application;
+import io.kringle.sim.fleet.Cancellations;
 import io.kringle.sim.fleet.Driver;
 import io.kringle.sim.fleet.RingContext;
 import io.kringle.sim.fleet.SimulatedMachine;
@@ -52,6 +53,7 @@ public final class TransactionsDriver implements Driver {
               ClientCall.OK,
               ClientCall.ABORTED,
               ClientCall.UNKNOWN,
+              Cancellations.CANCELLED,
               Bank.TRANSFERS,
               Bank.AUDITS,
               CONFLICTS,
