@@ -29,7 +29,7 @@ final class CancelledWritesTest {
   private static final Duration SETTLE = Duration.ofSeconds(1);
   private static final byte[] NEW = {'2'};
 
-  private interface Write extends BiFunction<KringleStore, String, KringleFuture<?>> {}
+  interface Write extends BiFunction<KringleStore, String, KringleFuture<?>> {}
 
   private final SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).seed(1).start();
   private final KringleStore store = ring.node(0).store();

@@ -80,7 +80,7 @@ final class Cancellation {
   /** Stops the calls that can still be stopped, for a caller that is promised nothing. */
   void stopCalls() {
     for (Seen each : stages) {
-      if ((each.state() & Demand.GUARDED) != 0 && !(each.demand() instanceof Composition)) {
+      if (each.demand().isOperation()) {
         each.demand().stop();
       }
     }

@@ -37,6 +37,11 @@ final class Composition<A, U> extends Demand implements Function<A, CompletionSt
   }
 
   @Override
+  boolean isOperation() {
+    return false;
+  }
+
+  @Override
   public CompletionStage<U> apply(A argument) {
     Function<? super A, ? extends CompletionStage<U>> rest = Objects.requireNonNull(function);
     Ownership.Composed both = Objects.requireNonNull(ownership);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: no effect begins once {@link #STOPPED} is set.
  */
-public sealed class Demand permits Composition, Junction {
+public class Demand {
   /** An operation or a function is still to begin, and asks {@link #beginEffect} before it does. */
   static final int GUARDED = 1;
 
@@ -159,6 +159,11 @@ public sealed class Demand permits Composition, Junction {
   /** Records an effect that nothing can stop. */
   final void addEffect() {
     STATE.updateAndGet(this, seen -> seen | EFFECT);
+  }
+
+  /** Returns whether this is the demand of an operation, and not that of a derived stage. */
+  boolean isOperation() {
+    return (state & GUARDED) != 0;
   }
 
   final void setHarmless() {

@@ -1,17 +1,16 @@
 package io.kringle.node.spi;
 
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The demand of a stage that waits for both or either of two stages. Thread-safe. */
 final class Junction extends Demand {
   private volatile @Nullable Demand other;
 
-  Junction(Demand first, CompletionStage<?> second) {
+  /** The second demand is null for a stage of another class, which can stand for any operation. */
+  Junction(Demand first, @Nullable Demand second) {
     passTo(first);
-    if (ForwardingStage.unwrap(second) instanceof NodeFuture<?> known) {
-      other = known.demand;
-    } else {
+    other = second;
+    if (second == null) {
       addEffect();
     }
   }

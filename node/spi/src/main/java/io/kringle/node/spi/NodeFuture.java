@@ -495,7 +495,10 @@ public final class NodeFuture<T> extends JoiningFuture<T> implements KringleFutu
   }
 
   private void waitForBoth(Demand first, CompletionStage<?> second) {
-    Junction junction = new Junction(first, second);
+    Junction junction =
+        new Junction(
+            first,
+            ForwardingStage.unwrap(second) instanceof NodeFuture<?> known ? known.demand : null);
     demand = junction;
     observe(this, (value, failure) -> junction.prune());
   }

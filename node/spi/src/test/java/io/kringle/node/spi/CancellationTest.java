@@ -33,7 +33,7 @@ final class CancellationTest {
               new Class<?>[] {ProtocolStack.class},
               InvocationHandler::invokeDefault);
 
-  private interface Join
+  interface Join
       extends BiFunction<KringleFuture<String>, KringleFuture<String>, CompletionStage<?>> {}
 
   private final Queue<Step> steps = new ConcurrentLinkedQueue<>();
