@@ -1,3 +1,4 @@
+import { reasonOf } from "./codec.js";
 import { ClosedError } from "./errors.js";
 import { type Event, type EventStream, type Opened, openStream, reopenStream } from "./events.js";
 import { read, type Request } from "./request.js";
@@ -46,7 +47,10 @@ export abstract class Feed<T> implements AsyncIterableIterator<T>, AsyncDisposab
     try {
       if (!event && !signal.aborted) this.#adopt(await reopenStream(this.transport, stream, this.#request(signal)));
     } catch (error) {
-      if (!signal.aborted) throw error;
+      if (!signal.aborted) {
+        this.transport.logger.warn(`a stream has ended: ${reasonOf(error)}`);
+        throw error;
+      }
     }
     return event;
   }

@@ -7,7 +7,7 @@ import os
 from collections.abc import Generator
 from typing import Any, Generic, TypeVar
 
-from ._events import Event, EventStream, open_stream, reopen_stream
+from ._events import Event, EventStream, log, open_stream, reopen_stream
 from ._request import Request
 from ._transport import Runtime, Transport
 from .errors import InvalidError, KringleError
@@ -60,8 +60,9 @@ class Feed(abc.ABC, Generic[T]):
                 return event
             if self._stream and not self._is_closed:
                 self._adopt(*await reopen_stream(self._transport, self._stream, self._request_unless_closed))
-        except KringleError:
+        except KringleError as failure:
             if not self._is_closed:
+                log.warning("a stream has ended: %s", failure)
                 raise
         if self._is_closed:
             raise StopAsyncIteration

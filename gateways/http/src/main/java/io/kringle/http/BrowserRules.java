@@ -125,7 +125,8 @@ final class BrowserRules {
                 .header(
                     "Access-Control-Allow-Headers",
                     "Authorization, Content-Type, If-Match, If-None-Match, Idempotency-Key,"
-                        + " Kringle-Fence, Kringle-Headers, Kringle-Program, Last-Event-ID,"
+                        + " Kringle-Fence, Kringle-Headers, Kringle-Program, Kringle-Results,"
+                        + " Last-Event-ID,"
                         + " Cache-Control, Range, If-Range, traceparent, tracestate, baggage, "
                         + REQUEST)
                 .header("Access-Control-Max-Age", "600"))

@@ -9,6 +9,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleBlobs;
 import io.kringle.KringleBuilder;
 import io.kringle.PeerChannel;
+import io.kringle.StoreWatch;
 import io.kringle.common.access.Role;
 import io.kringle.testkit.Await;
 import io.kringle.transport.identity.RingKey;
@@ -95,6 +96,25 @@ class ClientTokensTest {
 
       assertThatThrownBy(() -> Await.join(call)).hasMessageContaining("credentials changed");
       response.complete(new byte[0]);
+    }
+  }
+
+  @Test
+  void watchEndsWithAnErrorWhenItsTokenIsRevokedOrNoLongerPermitsIt() throws IOException {
+    String token = ring.token(Role.READ);
+    Path file = Files.writeString(directory.resolve("narrowed"), ring.token(Role.READ));
+    try (Kringle revoked = ring.client(token).startAndWait();
+        Kringle narrowed = ring.client("").tokenFile(file).startAndWait()) {
+      StoreWatch first = Await.join(revoked.store().watch("watched", change -> {}));
+      StoreWatch second = Await.join(narrowed.store().watch("watched", change -> {}));
+
+      ring.revoke(token);
+      Files.writeString(file, ring.token(Role.READ, List.of("other/")));
+
+      assertThatThrownBy(() -> Await.join(first.ended()))
+          .hasMessageContaining("the watch of 'watched' has ended");
+      assertThatThrownBy(() -> Await.join(second.ended()))
+          .hasMessageContainingAll("the watch of 'watched' has ended", "the token 'app'");
     }
   }
 

@@ -188,7 +188,7 @@ record LiveTopics(
 
   @Override
   public KringleFuture<List<TopicMessage>> deadLetters(String topic, String group, long after) {
-    return calls.validating(() -> read(deadLetterTopic(topic, group), after));
+    return CallQueue.harmless(calls.validating(() -> read(deadLetterTopic(topic, group), after)));
   }
 
   private KringleFuture<List<TopicMessage>> read(String dead, long after) {
@@ -303,22 +303,24 @@ record LiveTopics(
   public KringleFuture<TopicPage> list(String prefix, String after, Predicate<String> isVisible) {
     Objects.requireNonNull(prefix, "the prefix is null");
     Objects.requireNonNull(after, "after is null");
-    return calls.validating(() -> {
-      Stream.of(prefix, after).filter(name -> !name.isEmpty()).forEach(Names::check);
-      if (!after.isEmpty() && !after.startsWith(prefix)) {
-        throw new IllegalArgumentException(
-            "the argument 'after' must be empty, or begin with the prefix");
-      }
-      return manage(admin -> admin.inspector().list(prefix, after, isVisible));
-    });
+    return CallQueue.harmless(
+        calls.validating(() -> {
+          Stream.of(prefix, after).filter(name -> !name.isEmpty()).forEach(Names::check);
+          if (!after.isEmpty() && !after.startsWith(prefix)) {
+            throw new IllegalArgumentException(
+                "the argument 'after' must be empty, or begin with the prefix");
+          }
+          return manage(admin -> admin.inspector().list(prefix, after, isVisible));
+        }));
   }
 
   @Override
   public KringleFuture<Optional<TopicStatus>> describe(String topic) {
-    return calls.validating(() -> {
-      Names.check(Arguments.topic(topic));
-      return manage(admin -> admin.inspector().describe(topic));
-    });
+    return CallQueue.harmless(
+        calls.validating(() -> {
+          Names.check(Arguments.topic(topic));
+          return manage(admin -> admin.inspector().describe(topic));
+        }));
   }
 
   @Override

@@ -147,7 +147,9 @@ public final class OpenApi {
     List<Body> bodies = new ArrayList<>(signature.responses().getOrDefault(status, List.of()));
     boolean isCommon = Route.COMMON_STATUSES.contains(status);
     boolean isShared = isCommon && bodies.isEmpty();
-    if (isCommon || (status >= 400 && bodies.isEmpty())) {
+    boolean hasProblem =
+        bodies.stream().anyMatch(body -> body.mediaType().equals(PROBLEM.mediaType()));
+    if ((isCommon && !hasProblem) || (status >= 400 && bodies.isEmpty())) {
       bodies.add(PROBLEM);
     }
     bodies.remove(Body.NONE);

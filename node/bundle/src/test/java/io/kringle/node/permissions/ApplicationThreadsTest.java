@@ -49,6 +49,7 @@ class ApplicationThreadsTest {
       KringleMap.update KringleMap.forEach KringleStore.forEach Kringle.metrics
       KringleBlobs.get KringleBlobs.pin KringleBlobs.put KringleCache.lookUp
       TaskWorker.ended
+      KringleMap.getEach StoreWatch.ended
       """;
 
   private static final Map<String, Disk> DISKS = new HashMap<>();
@@ -112,6 +113,7 @@ class ApplicationThreadsTest {
     finish(map.get("k"));
     finish(map.getStale("k"));
     finish(map.getAll(List.of("k")));
+    finish(map.getEach(List.of("k")));
     finish(map.scan(ScanOptions.prefix("")));
     finish(map.forEach(entry -> {}));
 
@@ -147,7 +149,9 @@ class ApplicationThreadsTest {
     finish(client.store().forEach("watched/", entry -> {}));
     finish(client.store().transactAndGet(transaction -> transaction.get("watched/k")));
     ring.run(Duration.ofSeconds(2));
+    CompletionStage<Void> ended = watches.getFirst().ended();
     watches.forEach(watch -> finish(watch.cancel()));
+    finish(ended);
   }
 
   private static void listenToMessages() {

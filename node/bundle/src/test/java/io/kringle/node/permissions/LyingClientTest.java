@@ -227,7 +227,7 @@ class LyingClientTest {
     Kringle client = ring.client(grant(ADMIN, OWN));
     assertThat(
             ring.get(
-                client.store().putAll(new TreeMap<>(Map.of(OWN + "k", BYTES, "secret", BYTES)))))
+                client.store().putEach(new TreeMap<>(Map.of(OWN + "k", BYTES, "secret", BYTES)))))
         .map(result -> result.failure().isPresent())
         .containsExactly(false, true);
 

@@ -72,7 +72,8 @@ final class Operations {
   private void records() {
     store("get", KringleStore::get, READ);
     store("getStale", KringleStore::getStale, READ);
-    store("getAll", (store, key) -> each(store.getAll(List.of(key))), READ);
+    store("getAll", (store, key) -> store.getAll(List.of(key)), READ);
+    store("getEach", (store, key) -> each(store.getEach(List.of(key))), READ);
     store("scan", (store, key) -> store.scan(ScanOptions.prefix(key)), READ);
     store(
         "partial scan",
@@ -95,7 +96,8 @@ final class Operations {
         },
         READ);
     store("put", (store, key) -> store.guardedBy(1).put(key, BYTES), WRITE);
-    store("writeAll", (store, key) -> each(store.putAll(Map.of(key, BYTES))), WRITE);
+    store("writeAll", (store, key) -> store.putAll(Map.of(key, BYTES)), WRITE);
+    store("writeEach", (store, key) -> each(store.putEach(Map.of(key, BYTES))), WRITE);
     store("delete", KringleStore::delete, WRITE);
     store("deleteIfVersion", (store, key) -> store.deleteIfVersion(key, 1), WRITE);
     store("increment", (store, key) -> store.increment(key, 1), WRITE);
@@ -170,7 +172,8 @@ final class Operations {
   private void maps() {
     map("getEntry", map -> map.getEntry("k"), READ);
     map("getStale", map -> map.getStale("k"), READ);
-    map("getAll", map -> each(map.getAll(List.of("k"))), READ);
+    map("getAll", map -> map.getAll(List.of("k")), READ);
+    map("getEach", map -> each(map.getEach(List.of("k"))), READ);
     map("scan", map -> map.scan(ScanOptions.prefix("")), READ);
     map("scanKeys", map -> map.scanKeys(ScanOptions.prefix("")), READ, WRITE);
     map("count", map -> map.count(""), READ);
@@ -185,7 +188,8 @@ final class Operations {
         },
         READ);
     map("put", map -> map.guardedBy(1).put("k", "v"), WRITE);
-    map("putAll", map -> each(map.putAll(Map.of("k", "v"))), WRITE);
+    map("putAll", map -> map.putAll(Map.of("k", "v")), WRITE);
+    map("putEach", map -> each(map.putEach(Map.of("k", "v"))), WRITE);
     map("delete", map -> map.delete("k"), WRITE);
     map("deleteIfVersion", map -> map.deleteIfVersion("k", 1), WRITE);
     map("increment", map -> map.increment("k", 1), WRITE);

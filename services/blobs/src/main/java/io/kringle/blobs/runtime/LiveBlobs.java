@@ -108,13 +108,16 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
                   .composeOffLoop(CompletableFuture.completedFuture(content), engine::ingest)
                   .onLoop();
             });
+    // A cancellation would skip the function of exceptionallyCompose, but not that of handle.
     return result
         .onLoop()
-        .exceptionallyCompose(failure ->
-            isTaken.get()
-                ? CompletableFuture.failedFuture(failure)
+        .handle((info, failure) ->
+            failure == null || isTaken.get()
+                ? result
                 : calls.composeOffLoop(
-                    CompletableFuture.completedFuture(content), unread -> close(unread, failure)));
+                    CompletableFuture.completedFuture(content), unread -> close(unread, failure)))
+        .onLoop()
+        .thenCompose(outcome -> outcome);
   }
 
   private static CompletionStage<BlobInfo> close(InputStream unread, Throwable failure) {
@@ -201,7 +204,7 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
                     return engine.read(found.manifest, offset, Math.min(length, left));
                   });
             });
-    return calls.own(opening, LiveBlobs::discard);
+    return calls.own(CallQueue.harmless(opening), LiveBlobs::discard);
   }
 
   private static void discard(InputStream unwanted) {
@@ -255,21 +258,22 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
 
   @Override
   public KringleFuture<BlobStatus> stat(String blob) {
-    return run(MANAGE, engine -> ask(blob, layer -> layer.remote().stat(blob)));
+    return CallQueue.harmless(run(MANAGE, engine -> ask(blob, layer -> layer.remote().stat(blob))));
   }
 
   @Override
   public KringleFuture<BlobPage> list(String cursor, int limit) {
-    return run(
-        MANAGE,
-        engine -> {
-          if (!cursor.isEmpty() && !BlobId.isValid(cursor)) {
-            throw new IllegalArgumentException("the cursor is not that of a page of blobs");
-          }
-          Optional<BlobId> after = Optional.of(cursor).filter(BlobId::isValid).map(BlobId::new);
-          Ranges.within("the page size", limit, 1, MAX_PAGE_SIZE);
-          return ask(layer -> layer.catalog().list(after, limit));
-        });
+    return CallQueue.harmless(
+        run(
+            MANAGE,
+            engine -> {
+              if (!cursor.isEmpty() && !BlobId.isValid(cursor)) {
+                throw new IllegalArgumentException("the cursor is not that of a page of blobs");
+              }
+              Optional<BlobId> after = Optional.of(cursor).filter(BlobId::isValid).map(BlobId::new);
+              Ranges.within("the page size", limit, 1, MAX_PAGE_SIZE);
+              return ask(layer -> layer.catalog().list(after, limit));
+            }));
   }
 
   @Override
@@ -296,17 +300,18 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
 
   @Override
   public KringleFuture<Optional<String>> resolve(String name) {
-    return run(
-        MANAGE,
-        engine ->
-            lookup(CatalogItem.checkName(name))
-                .onLoop()
-                .thenApply(info -> Optional.of(info.id()))
-                .onLoop()
-                .exceptionallyCompose(thrown ->
-                    ApiFailures.of(thrown).kind() == KringleException.Kind.NOT_FOUND
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : CompletableFuture.failedFuture(thrown)));
+    return CallQueue.harmless(
+        run(
+            MANAGE,
+            engine ->
+                lookup(CatalogItem.checkName(name))
+                    .onLoop()
+                    .thenApply(info -> Optional.of(info.id()))
+                    .onLoop()
+                    .exceptionallyCompose(thrown ->
+                        ApiFailures.of(thrown).kind() == KringleException.Kind.NOT_FOUND
+                            ? CompletableFuture.completedFuture(Optional.empty())
+                            : CompletableFuture.failedFuture(thrown))));
   }
 
   @Override
@@ -351,15 +356,17 @@ final class LiveBlobs implements KringleBlobs, BlobRoom, BlobTracker, FeatureRun
   }
 
   private KringleFuture<BlobInfo> lookup(String blob) {
-    return ask(blob, layer -> layer.catalog().lookup(blob))
-        .onLoop()
-        .thenApply(found -> {
-          if (BlobId.isValid(blob) && !found.entry().id().hex().equals(blob)) {
-            throw new KringleException(
-                KringleException.Kind.CORRUPT, "the catalog described another blob than " + blob);
-          }
-          return found.toInfo();
-        });
+    return CallQueue.harmless(
+        ask(blob, layer -> layer.catalog().lookup(blob))
+            .onLoop()
+            .thenApply(found -> {
+              if (BlobId.isValid(blob) && !found.entry().id().hex().equals(blob)) {
+                throw new KringleException(
+                    KringleException.Kind.CORRUPT,
+                    "the catalog described another blob than " + blob);
+              }
+              return found.toInfo();
+            }));
   }
 
   /** Asks the catalog even about a local copy, which may belong to a deleted blob. */

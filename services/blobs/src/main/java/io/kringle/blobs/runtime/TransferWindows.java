@@ -3,7 +3,9 @@ package io.kringle.blobs.runtime;
 import io.kringle.KringleFuture;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Demand;
 import io.kringle.node.spi.admission.Lane;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -26,10 +28,14 @@ record TransferWindows(CallQueue calls, Duration maxWait) {
   <T> KringleFuture<T> run(String name, Supplier<CompletionStage<T>> transfer) {
     CompletableFuture<T> result = new CompletableFuture<>();
     AtomicBoolean hasBegun = new AtomicBoolean();
+    Demand demand = Demand.ofCall();
     // Like a slow handler, a long transfer is no sign of an overloaded ring.
     KringleFuture<Boolean> place =
         calls.ask(
+            null,
             new Lane(name, null, maxWait, true),
+            ApiFailures::of,
+            demand,
             (stack, done) -> {
               hasBegun.set(true);
               var _ =
@@ -45,14 +51,10 @@ record TransferWindows(CallQueue calls, Duration maxWait) {
                         }
                       });
             });
-    CompletableFuture<Boolean> waiting =
-        place.onLoop().thenApply(ended -> ended).toCompletableFuture();
     var _ =
         place
             .onLoop()
             .exceptionally(failure -> !hasBegun.get() && result.completeExceptionally(failure));
-    KringleFuture<T> exposed = calls.expose(result);
-    calls.whenCancelled(exposed, () -> waiting.cancel(false));
-    return exposed;
+    return calls.expose(result, demand);
   }
 }

@@ -148,7 +148,7 @@ final class LiveCache<T> implements KringleCache<T> {
   private <R> KringleFuture<R> read(CacheKey key, BiFunction<Optional<T>, Long, R> toResult) {
     NearValues<T>.Refresh refresh = near == null ? null : near.refresh(key.key());
     CacheMessage.Get get = new CacheMessage.Get(key, refresh == null ? 0 : refresh.knownStamp());
-    return decoded(
+    return CallQueue.harmless(decoded(
         ask("cache_get", get),
         lookup -> {
           Optional<Value> found = lookup.value();
@@ -161,7 +161,7 @@ final class LiveCache<T> implements KringleCache<T> {
           return value.isEmpty() && found.isPresent()
               ? discard(key, found.get()).onLoop().thenApply(done -> result)
               : CompletableFuture.completedFuture(result);
-        });
+        }));
   }
 
   /** Another release of the application may have written the value, so it is only a miss. */

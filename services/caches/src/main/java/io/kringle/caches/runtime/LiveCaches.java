@@ -60,10 +60,11 @@ final class LiveCaches implements KringleCaches, FeatureRuntime {
   @Override
   public KringleFuture<List<CacheStatus>> list(String prefix) {
     CallQueue calls = context.calls();
-    return calls.validating(() -> {
-      CacheMessage.Describe query = new CacheMessage.Describe(prefix);
-      return calls.ask(
-          "cache_manage", (stack, done) -> stack.layer(CachesLayer.class).list(query, done));
-    });
+    return CallQueue.harmless(
+        calls.validating(() -> {
+          CacheMessage.Describe query = new CacheMessage.Describe(prefix);
+          return calls.ask(
+              "cache_manage", (stack, done) -> stack.layer(CachesLayer.class).list(query, done));
+        }));
   }
 }

@@ -247,14 +247,16 @@ final class ServiceCalls {
     /** Sends one attempt, to a node or else to the owner of the key. */
     private void send(
         Optional<Peer> node, Duration left, boolean resetsClock, Consumer<Result<Message>> then) {
+      if (isCancelled) {
+        done.accept(CANCELLED);
+        return;
+      }
       ServiceRequest attempt = request.to(addressee, left, nanos.getAsLong(), resetsClock);
       destination = Optional.of(node.map(Peer::id).orElse(key));
       Consumer<Result<Message>> answered =
           result -> {
             destination = Optional.empty();
-            if (isCancelled) {
-              done.accept(CANCELLED);
-            } else if (!(reply(result) instanceof Expired)) {
+            if (!(reply(result) instanceof Expired)) {
               then.accept(result);
             } else if (resetsClock || left().toMillis() <= 0) {
               endTimedOut();

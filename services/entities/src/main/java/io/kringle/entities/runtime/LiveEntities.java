@@ -171,7 +171,8 @@ final class LiveEntities
 
   @Override
   public KringleFuture<EntityBacklog> backlog(String type, String key) {
-    return manage(() -> new Inspect(new EntityId(type, key)), client -> client::inspect);
+    return CallQueue.harmless(
+        manage(() -> new Inspect(new EntityId(type, key)), client -> client::inspect));
   }
 
   @Override

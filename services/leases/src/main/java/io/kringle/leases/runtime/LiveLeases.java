@@ -182,8 +182,11 @@ final class LiveLeases implements KringleLeases, KeyedAcquisitions, FeatureRunti
         () ->
             context.inStep(
                 stack -> Objects.requireNonNull(undo.getAndSet(again -> {})).accept(stack));
+    // A grant that races with a cancellation is released before anyone has used it.
     return calls.own(
-        calls.tracing().observe(operation, acquisition), unwanted -> giveUp.run(), giveUp);
+        CallQueue.harmless(calls.tracing().observe(operation, acquisition)),
+        unwanted -> giveUp.run(),
+        giveUp);
   }
 
   private Lease hold(ProtocolStack stack, LocalLease local) {
@@ -303,13 +306,14 @@ final class LiveLeases implements KringleLeases, KeyedAcquisitions, FeatureRunti
 
   @Override
   public KringleFuture<Optional<LeaseStatus>> status(String name) {
-    return call(name, () -> new LeaseMessage.ListNames(Kind.LEASE, name, "", 1))
-        .onLoop()
-        .thenApply(page ->
-            page.rows().stream()
-                .filter(row -> row.name().equals(name))
-                .findFirst()
-                .flatMap(row -> statusOf(name, row)));
+    return CallQueue.harmless(
+        call(name, () -> new LeaseMessage.ListNames(Kind.LEASE, name, "", 1))
+            .onLoop()
+            .thenApply(page ->
+                page.rows().stream()
+                    .filter(row -> row.name().equals(name))
+                    .findFirst()
+                    .flatMap(row -> statusOf(name, row))));
   }
 
   @Override
@@ -328,10 +332,11 @@ final class LiveLeases implements KringleLeases, KeyedAcquisitions, FeatureRunti
   }
 
   KringleFuture<List<Listed>> names(Kind kind, String prefix, String after, int limit) {
-    return calls.validating(() -> {
-      LeaseMessage.ListNames query = new LeaseMessage.ListNames(kind, prefix, after, limit);
-      return calls.ask("lease_manage", (stack, done) -> layer(stack).list(query, done));
-    });
+    return CallQueue.harmless(
+        calls.validating(() -> {
+          LeaseMessage.ListNames query = new LeaseMessage.ListNames(kind, prefix, after, limit);
+          return calls.ask("lease_manage", (stack, done) -> layer(stack).list(query, done));
+        }));
   }
 
   static Optional<LeaseStatus> statusOf(String name, Listed row) {

@@ -6,6 +6,7 @@ import io.kringle.KringlePool;
 import io.kringle.Lease;
 import io.kringle.PoolStatus;
 import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.node.spi.CallQueue;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -49,10 +50,11 @@ record LivePool(LiveLeases leases, String name) implements KringlePool {
 
   @Override
   public KringleFuture<PoolStatus> status(String after, int limit) {
-    return leases
-        .call(name, () -> new LeaseMessage.ListResources(name, after, limit))
-        .onLoop()
-        .thenApply(this::statusOf);
+    return CallQueue.harmless(
+        leases
+            .call(name, () -> new LeaseMessage.ListResources(name, after, limit))
+            .onLoop()
+            .thenApply(this::statusOf));
   }
 
   private PoolStatus statusOf(LeaseMessage.Listing page) {

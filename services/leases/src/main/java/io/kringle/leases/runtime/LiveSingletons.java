@@ -15,6 +15,7 @@ import io.kringle.leases.protocol.LeasesLayer;
 import io.kringle.leases.protocol.LocalLease;
 import io.kringle.leases.protocol.SingletonCandidate;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -79,10 +80,11 @@ final class LiveSingletons implements KringleSingletons {
 
   @Override
   public KringleFuture<List<SingletonStatus>> list(String prefix, String after, int limit) {
-    return leases
-        .names(LeaseMessage.Kind.SINGLETON, prefix, after, limit)
-        .onLoop()
-        .thenCompose(this::describe);
+    return CallQueue.harmless(
+        leases
+            .names(LeaseMessage.Kind.SINGLETON, prefix, after, limit)
+            .onLoop()
+            .thenCompose(this::describe));
   }
 
   /** Asks for one singleton at a time, so that the responses cannot fill a send queue. */

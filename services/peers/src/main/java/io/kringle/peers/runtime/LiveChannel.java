@@ -73,8 +73,9 @@ record LiveChannel(
 
   @Override
   public KringleFuture<Void> closed() {
-    return calls.expose(
-        calls.ask(this.<Boolean>inOwner(channel::onEnd)).onLoop().thenAccept(ended -> {}));
+    return CallQueue.harmless(
+        calls.expose(
+            calls.ask(this.<Boolean>inOwner(channel::onEnd)).onLoop().thenAccept(ended -> {})));
   }
 
   // Justification: an equal object would not do; it must be the same one.

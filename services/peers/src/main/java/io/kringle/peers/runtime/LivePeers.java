@@ -157,7 +157,7 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
                                         stack,
                                         channel,
                                         peer.toString())))));
-    return calls.own(opening, PeerChannel::close);
+    return calls.own(CallQueue.harmless(opening), PeerChannel::close);
   }
 
   @Override
@@ -221,7 +221,7 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
 
   @Override
   public KringleFuture<List<PeerInfo>> list() {
-    return calls.read(stack -> layer(stack).list());
+    return CallQueue.harmless(calls.read(stack -> layer(stack).list()));
   }
 
   @Override

@@ -129,7 +129,7 @@ record LiveSaga<T>(
 
   @Override
   public KringleFuture<Optional<SagaStatus>> find(String id) {
-    return ask(id, (client, done) -> client.find(name, id, done));
+    return CallQueue.harmless(ask(id, (client, done) -> client.find(name, id, done)));
   }
 
   @Override
@@ -158,24 +158,26 @@ record LiveSaga<T>(
               var _ = cancelled.thenRun(() -> calls.enter(stack, cancel));
             });
     calls.whenCancelled(outcome, () -> cancelled.complete(null));
-    return outcome;
+    return CallQueue.harmless(outcome);
   }
 
   @Override
   public KringleFuture<List<SagaStatus>> list(Set<SagaState> states, String after, int limit) {
-    return calls.validating(() -> {
-      if (!after.isEmpty()) {
-        SagaLimits.checkName("id", after);
-      }
-      SagaMessage.ListSagas request =
-          new SagaMessage.ListSagas(name, states.stream().sorted().toList(), after, limit);
-      return ask(manage(""), (client, done) -> client.list(request, done));
-    });
+    return CallQueue.harmless(
+        calls.validating(() -> {
+          if (!after.isEmpty()) {
+            SagaLimits.checkName("id", after);
+          }
+          SagaMessage.ListSagas request =
+              new SagaMessage.ListSagas(name, states.stream().sorted().toList(), after, limit);
+          return ask(manage(""), (client, done) -> client.list(request, done));
+        }));
   }
 
   @Override
   public KringleFuture<Map<SagaState, Integer>> counts() {
-    return calls.validating(() -> ask(manage(""), (client, done) -> client.counts(name, done)));
+    return CallQueue.harmless(
+        calls.validating(() -> ask(manage(""), (client, done) -> client.counts(name, done))));
   }
 
   @Override

@@ -182,22 +182,23 @@ record LiveQueue<T>(
   @Override
   public KringleFuture<Optional<TaskStatus>> find(String id) {
     Objects.requireNonNull(id, "the id is null");
-    return ask((tasks, done) -> tasks.find(name, id, done));
+    return CallQueue.harmless(ask((tasks, done) -> tasks.find(name, id, done)));
   }
 
   @Override
   public KringleFuture<List<TaskStatus>> list(TaskFilter kind, String after, int max) {
-    return calls.validating(() -> {
-      Objects.requireNonNull(kind, "the filter is null");
-      Objects.requireNonNull(after, "the id is null");
-      Ranges.within("the page size", max, 1, MAX_PAGE_SIZE);
-      return ask((tasks, done) -> tasks.list(name, kind, after, max, done));
-    });
+    return CallQueue.harmless(
+        calls.validating(() -> {
+          Objects.requireNonNull(kind, "the filter is null");
+          Objects.requireNonNull(after, "the id is null");
+          Ranges.within("the page size", max, 1, MAX_PAGE_SIZE);
+          return ask((tasks, done) -> tasks.list(name, kind, after, max, done));
+        }));
   }
 
   @Override
   public KringleFuture<QueueStatus> status() {
-    return ask((tasks, done) -> tasks.status(name, done));
+    return CallQueue.harmless(ask((tasks, done) -> tasks.status(name, done)));
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.kringle.ScheduleStatus;
 import io.kringle.TaskOptions;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Envelope;
 import io.kringle.tasks.protocol.RingSchedules;
 import java.util.List;
@@ -37,12 +38,12 @@ record LiveSchedules<T>(LiveQueue<T> queue) implements KringleSchedules<T> {
 
   @Override
   public KringleFuture<Optional<ScheduleStatus>> find(String name) {
-    return ask(name, (all, done) -> all.find(name, done));
+    return CallQueue.harmless(ask(name, (all, done) -> all.find(name, done)));
   }
 
   @Override
   public KringleFuture<List<ScheduleStatus>> list() {
-    return queue.ask((tasks, done) -> tasks.schedules(queue.name()).list(done));
+    return CallQueue.harmless(queue.ask((tasks, done) -> tasks.schedules(queue.name()).list(done)));
   }
 
   @Override

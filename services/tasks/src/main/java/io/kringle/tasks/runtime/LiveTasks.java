@@ -12,6 +12,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.RequestKey;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
+import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.OutboxReceivers;
@@ -86,7 +87,8 @@ final class LiveTasks extends WorkerRuntime
 
   @Override
   public KringleFuture<List<QueueStatus>> queues(List<String> prefixes) {
-    return context.listResources(Role.MONITOR, prefixes, LIST_TIMEOUT).thenCompose(this::statuses);
+    return CallQueue.harmless(
+        context.listResources(Role.MONITOR, prefixes, LIST_TIMEOUT).thenCompose(this::statuses));
   }
 
   private CompletionStage<List<QueueStatus>> statuses(MemberList ring) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -336,7 +337,14 @@ final class LiveWorker implements TaskWorker {
         }
         cancelled = cancelling;
       }
-      var _ = cancelling.completeAsync(() -> stage.cancel(true), cancellations);
+      var _ = cancelling.completeAsync(() -> abandon(stage), cancellations);
+    }
+
+    /** A stage of Kringle refuses a late cancellation, but must not keep the attempt's slot. */
+    private static boolean abandon(CompletableFuture<?> stage) {
+      return stage.cancel(true)
+          || (stage instanceof KringleFuture
+              && stage.completeExceptionally(new CancellationException()));
     }
 
     /** Keeps the slot while a callback blocks, which limits the number of such threads. */
