@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses the map keys and numbers that Jackson writes but does not read, so that no unreadable
- * record is acknowledged. For a rewrite, it also notes the {@link Origins} of what is written.
+ * record is acknowledged. On request, it also notes the {@link Origins} of what is written.
  */
 final class CheckedGenerator extends JsonGeneratorDelegate {
   private final StreamReadConstraints limits;
@@ -96,6 +96,24 @@ final class CheckedGenerator extends JsonGeneratorDelegate {
     delegate.writeStartArray();
     note(startsWrapper ? WritableTypeId.class : null);
     startsWrapper = false;
+  }
+
+  @Override
+  public void writeStartArray(@Nullable Object value) throws IOException {
+    delegate.writeStartArray(value);
+    noteUnordered(value);
+  }
+
+  @Override
+  public void writeStartArray(@Nullable Object value, int size) throws IOException {
+    delegate.writeStartArray(value, size);
+    noteUnordered(value);
+  }
+
+  private void noteUnordered(@Nullable Object value) {
+    if (origins != null && value != null && StableOrder.isUnordered(value.getClass())) {
+      note(value.getClass());
+    }
   }
 
   private void note(@Nullable Class<?> origin) {

@@ -68,6 +68,24 @@ final class JsonCodec<T> implements PayloadType<T> {
     return write(value, null);
   }
 
+  @Override
+  public byte[] writeStable(T value) {
+    Origins origins = new Origins();
+    byte[] json = write(value, origins);
+    byte[] sorted = StableOrder.of(json, origins);
+    // Sorting may move the reference to an object id before its object.
+    return Arrays.equals(sorted, json) || isReadable(sorted) ? sorted : json;
+  }
+
+  private boolean isReadable(byte[] json) {
+    try {
+      read(json);
+      return true;
+    } catch (MalformedEntityException unreadable) {
+      return false;
+    }
+  }
+
   private byte[] write(T value, @Nullable Origins origins) {
     Objects.requireNonNull(value, "the value is null");
     checkClass();

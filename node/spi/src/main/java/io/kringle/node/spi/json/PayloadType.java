@@ -15,6 +15,14 @@ public interface PayloadType<T> {
   byte[] write(T value);
 
   /**
+   * Serializes the body of a request that has a key, and is compared with its retries. Unlike
+   * {@link #write}, JSON has its unordered sets and maps in the same order in every JVM.
+   */
+  default byte[] writeStable(T value) {
+    return write(value);
+  }
+
+  /**
    * Serializes the next value of a record, with the fields of its stored value that the type does
    * not declare.
    *

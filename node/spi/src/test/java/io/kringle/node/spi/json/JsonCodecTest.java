@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.Date;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -45,6 +46,22 @@ final class JsonCodecTest {
     Profile read = profiles.read(bytes("{'name':'ann','passwordHash':'x'}"));
 
     assertThat(text(profiles.write(read))).isEqualTo("{'name':'ann'}");
+  }
+
+  record Basket(Set<Set<String>> groups, Map<String, Integer> counts, Set<String> steps) {}
+
+  @Test
+  void stableFormSortsOnlySetsAndMapsWithoutAnOrder() {
+    Basket basket =
+        new Basket(
+            Set.of(Set.of("e", "d", "c"), new HashSet<>(List.of("BB", "Aa"))),
+            Map.of("z", 1, "y", 2, "x", 3, "w", 4),
+            Collections.unmodifiableSet(new LinkedHashSet<>(List.of("pay", "deliver"))));
+
+    assertThat(text(PayloadTypes.DEFAULT.of(Basket.class).writeStable(basket)))
+        .isEqualTo(
+            "{'groups':[['Aa','BB'],['c','d','e']],'counts':{'w':4,'x':3,'y':2,'z':1},"
+                + "'steps':['pay','deliver']}");
   }
 
   record Open(String name, @JsonAnySetter @JsonAnyGetter Map<String, Object> rest) {}
