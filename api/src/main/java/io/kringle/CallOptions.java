@@ -50,7 +50,8 @@ public record CallOptions(
 
   /**
    * Returns a copy with the given idempotency key. A deduplicated service handles only one of all
-   * requests that have the same routing key and the same idempotency key.
+   * requests that have the same routing key and the same idempotency key. A call that uses the key
+   * for another request fails with {@code INVALID}, and has no effect.
    */
   public CallOptions idempotencyKey(String name) {
     return new CallOptions(timeout, Optional.of(name), priority, headers);

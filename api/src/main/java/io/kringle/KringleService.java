@@ -76,11 +76,11 @@ public interface KringleService<Q, A> {
    * idempotency key}, receives the stored response, even if all nodes have restarted in between. If
    * a node fails while it handles a request, calls fail with {@code OUTCOME_UNKNOWN}.
    *
-   * <p>The last 10 000 responses per key are stored, each for at least two minutes of that time;
-   * beyond them, calls fail with {@code OVERLOADED}. For a response over 256 KiB, only its
+   * <p>A response is stored for the whole window, however many requests follow. When the store is
+   * out of space, new requests fail with {@code UNAVAILABLE}. For a response over 900 KiB, only its
    * completion is stored.
    *
-   * @param window the time for which a response is stored, counted from the arrival of the request;
+   * @param window the time for which a response is stored, counted from the end of the handler;
    *     from one second to 30 days
    */
   KringleService<Q, A> deduplicated(Duration window);

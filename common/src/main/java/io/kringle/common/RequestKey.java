@@ -13,7 +13,7 @@ import java.util.HexFormat;
  * @param fingerprint a hash of the request, which tells a retry from another use of the key
  */
 public record RequestKey(long high, long low, long fingerprint) {
-  /** The fingerprint of a request from Java, which matches any other. */
+  /** The fingerprint of a request that has none, which matches any other. */
   public static final long UNCHECKED = 0;
 
   /** The message for another request with the same key. */

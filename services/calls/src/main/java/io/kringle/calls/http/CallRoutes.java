@@ -9,7 +9,7 @@ import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 
 import io.kringle.CallOptions;
-import io.kringle.calls.KeyedCalls;
+import io.kringle.KringleService;
 import io.kringle.http.model.ServiceErrorJson;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Body;
@@ -56,9 +56,10 @@ public final class CallRoutes implements RouteProvider {
     Optional<String> id = IdempotencyKey.text(request);
     CallOptions timeout = CallOptions.timeout(request.timeout()).headers(request.messageHeaders());
     CallOptions options = id.map(timeout::idempotencyKey).orElse(timeout);
-    KeyedCalls calls = request.node().feature(KeyedCalls.class);
+    KringleService<byte[], byte[]> calls =
+        request.node().services().service(service, byte[].class, byte[].class);
     return request
-        .read(body -> calls.call(service, key, body, options))
+        .read(body -> calls.call(key, body, options))
         .thenApply(Responses::bytes)
         .exceptionally(Responses::callFailure);
   }

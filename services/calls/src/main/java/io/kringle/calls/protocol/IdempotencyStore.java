@@ -26,7 +26,7 @@ public final class IdempotencyStore implements Layer {
   public static final CollectionKind KIND = new CollectionKind(2);
 
   /** The maximum size of a stored response. For a larger one, only its completion is stored. */
-  public static final int MAX_REPLY_BYTES = 256 * 1024;
+  public static final int MAX_REPLY_BYTES = 900 * 1024;
 
   private final World world;
   private final ServiceClient client;
@@ -36,7 +36,7 @@ public final class IdempotencyStore implements Layer {
     world = host.world();
     client =
         ReplicatedService.of(KIND, ResponseCollection::new)
-            .prefetch(ResponseCollection::prefetchState, ResponseCollection::prefetchAnswer)
+            .prefetch(ResponseCollection::prefetchState, ResponseCollection::prefetchRequest)
             .longPoll(Begin.class, ResponseCollection::begin)
             .async(Heartbeat.class, (responses, beat, open) -> responses.begin(beat.begin(), open))
             .async(Complete.class, ResponseCollection::complete)

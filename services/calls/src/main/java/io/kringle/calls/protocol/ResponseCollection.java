@@ -8,7 +8,6 @@ import io.kringle.calls.messages.IdempotencyMessage.HandlerLost;
 import io.kringle.calls.messages.IdempotencyMessage.RequestRecord;
 import io.kringle.calls.messages.IdempotencyMessage.Verdict;
 import io.kringle.common.Bytes;
-import io.kringle.common.Deduplication;
 import io.kringle.common.Failure;
 import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
@@ -16,6 +15,7 @@ import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.CollectionView.WriteBatch;
+import io.kringle.replication.service.ExpiringKeys;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ReplicatedService;
@@ -23,35 +23,38 @@ import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
 import io.kringle.ring.UnknownFields;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the service requests for one key, and their responses, to detect duplicates. An
  * instance lasts for one leader term.
  *
  * <p>Invariants: a request has one token at a time, and only the response with that token counts. A
- * stored response never changes.
+ * stored response never changes. A request stays until its time, among the latest or the {@link
+ * #earlier} ones; if it is in both, the latest counts.
  */
 final class ResponseCollection implements ServiceState {
   /** A node that is silent for longer counts as lost, and its requests may be handled again. */
   private static final Duration LEASE = Duration.ofSeconds(4);
 
   /**
-   * The maximum number of stored requests per key. The oldest responses are evicted first, but none
-   * within {@link Deduplication#MIN_WINDOW}.
+   * The maximum number of requests per key that a leader loads. Finished ones make room by moving
+   * to {@link #earlier}. A leader of version 0.6 knows only these, and cannot cope with more.
    */
   static final int MAX_REQUESTS = 10_000;
 
   private static final int ENTRY_BYTES = 192;
   private static final String REQUEST = "q";
   private static final String ANSWER = "a";
+  private static final String EARLIER = "x";
   private static final Verdict REUSED =
       new Completed(
           new IdempotencyMessage.Response(
@@ -60,7 +63,10 @@ final class ResponseCollection implements ServiceState {
   private final ServiceContext context;
   private final CollectionView items;
 
-  /** All requests, in eviction order. */
+  /** The finished requests that are only on disk. */
+  private final ExpiringKeys<RequestRecord> earlier;
+
+  /** The latest requests, in eviction order. */
   private final Map<String, RequestRecord> requests = new LinkedHashMap<>();
 
   /** The time of the last heartbeat for each request in progress. */
@@ -71,6 +77,14 @@ final class ResponseCollection implements ServiceState {
   ResponseCollection(ServiceContext context) {
     this.context = context;
     this.items = context.items();
+    earlier =
+        new ExpiringKeys<>(
+            context,
+            EARLIER,
+            RequestRecord.class,
+            RequestRecord::until,
+            (request, known) ->
+                requests.containsKey(request) ? List.of() : List.of(ANSWER + request));
     items
         .all(RequestRecord.class, REQUEST)
         .sorted(
@@ -92,7 +106,7 @@ final class ResponseCollection implements ServiceState {
   /** Returns whether all state in memory is also in the items. */
   @Override
   public boolean isIdle() {
-    return lastSeen.isEmpty();
+    return lastSeen.isEmpty() && !earlier.isSweeping();
   }
 
   /** An expired reply counts for a while longer, until a checkpoint has passed its deadline. */
@@ -104,13 +118,14 @@ final class ResponseCollection implements ServiceState {
 
   @Override
   public void prefetch(LeaderRequest<?> request, ItemPrefetcher prefetcher) {
-    if (request instanceof Begin begin && requests.containsKey(begin.request())) {
-      prefetchAnswer(request, prefetcher);
+    if (request instanceof Begin begin && find(begin.request()) != null) {
+      prefetcher.item(ANSWER + begin.request());
     }
   }
 
-  static void prefetchAnswer(LeaderRequest<?> request, ItemPrefetcher prefetcher) {
+  static void prefetchRequest(LeaderRequest<?> request, ItemPrefetcher prefetcher) {
     if (request instanceof Begin begin) {
+      prefetcher.item(EARLIER + begin.request());
       prefetcher.item(ANSWER + begin.request());
     }
   }
@@ -119,8 +134,13 @@ final class ResponseCollection implements ServiceState {
     context.items().prefetchAll(REQUEST);
   }
 
+  private @Nullable RequestRecord find(String request) {
+    RequestRecord latest = requests.get(request);
+    return latest != null ? latest : earlier.find(request).orElse(null);
+  }
+
   void begin(Begin begin, OpenRequest<Verdict> open) {
-    RequestRecord known = requests.get(begin.request());
+    RequestRecord known = find(begin.request());
     if (known == null
         || isOld(begin.request(), known)
         || (known.isWithdrawn() && known.token() != begin.token())) {
@@ -160,13 +180,18 @@ final class ResponseCollection implements ServiceState {
   private void take(Begin begin, OpenRequest<Verdict> open) {
     WriteBatch batch = items.batch();
     int more = requests.containsKey(begin.request()) ? 0 : 1;
-    Set<String> forgotten = forget(batch, MAX_REQUESTS - more);
-    if (requests.size() - forgotten.size() + more > MAX_REQUESTS) {
+    if (more == 0) {
+      batch.remove(ANSWER + begin.request());
+    } else {
+      earlier.remove(batch, begin.request());
+    }
+    List<String> evicted = evict(batch, MAX_REQUESTS - more);
+    if (requests.size() - evicted.size() + more > MAX_REQUESTS) {
       open.complete(
           Result.failed(
               Failure.Kind.OVERLOADED,
               MAX_REQUESTS
-                  + " requests with this routing key are running or less than two minutes old;"
+                  + " requests with this routing key are running, or were lost with their node;"
                   + " retry later, or spread them over more keys"));
       return;
     }
@@ -189,7 +214,7 @@ final class ResponseCollection implements ServiceState {
     if (refusal.isPresent()) {
       open.complete(Result.failed(refusal.get()));
     } else {
-      forget(forgotten);
+      forget(evicted);
       remember(begin.request(), taken);
       lastSeen.put(begin.request(), context.now());
       open.respond(new IdempotencyMessage.Granted());
@@ -197,39 +222,53 @@ final class ResponseCollection implements ServiceState {
   }
 
   /**
-   * Evicts expired requests; then, down to {@code max}, withdrawn ones and the oldest responses.
+   * Adds to a batch the removal of the oldest requests that have expired, and the move of finished
+   * ones to {@link #earlier} until {@code max} are left. Returns both kinds.
    */
-  private Set<String> forget(WriteBatch batch, int max) {
-    Set<String> forgotten = new LinkedHashSet<>();
-    pick(forgotten, 0, this::isOld);
-    pick(forgotten, max, (request, known) -> known.isWithdrawn());
-    long recent = now() - Deduplication.MIN_WINDOW.toMillis();
-    pick(forgotten, max, (request, known) -> known.isOver() && known.time() < recent);
-    for (String request : forgotten) {
-      batch.remove(REQUEST + request);
-      batch.remove(ANSWER + request);
+  private List<String> evict(WriteBatch batch, int max) {
+    List<String> evicted = new ArrayList<>();
+    for (Map.Entry<String, RequestRecord> each : requests.entrySet()) {
+      String request = each.getKey();
+      if (batch.hasCapacity() && isOld(request, each.getValue())) {
+        remove(batch, request);
+        evicted.add(request);
+      } else if (requests.size() - evicted.size() <= max) {
+        break;
+      } else if (each.getValue().isOver()) {
+        batch.remove(REQUEST + request);
+        earlier.put(batch, request, each.getValue());
+        evicted.add(request);
+      }
     }
-    return forgotten;
+    return evicted;
   }
 
-  private void pick(Set<String> picked, int staying, BiPredicate<String, RequestRecord> mayGo) {
-    for (Map.Entry<String, RequestRecord> each : requests.entrySet()) {
-      if (requests.size() - picked.size() <= staying) {
-        return;
-      }
-      if (mayGo.test(each.getKey(), each.getValue())) {
-        picked.add(each.getKey());
-      }
-    }
+  private static void remove(WriteBatch batch, String request) {
+    batch.remove(REQUEST + request);
+    batch.remove(ANSWER + request);
   }
 
   @Override
   public void sweep() {
-    WriteBatch batch = items.batch();
-    Set<String> forgotten = forget(batch, MAX_REQUESTS);
-    if (!forgotten.isEmpty() && items.change(batch).isEmpty()) {
-      forget(forgotten);
+    Iterator<String> expired =
+        requests.entrySet().stream()
+            .filter(each -> isOld(each.getKey(), each.getValue()))
+            .map(Map.Entry::getKey)
+            .toList()
+            .iterator();
+    while (expired.hasNext()) {
+      WriteBatch batch = items.batch();
+      List<String> removed = new ArrayList<>();
+      while (expired.hasNext() && batch.hasCapacity()) {
+        removed.add(expired.next());
+        remove(batch, removed.getLast());
+      }
+      if (items.change(batch).isPresent()) {
+        break;
+      }
+      forget(removed);
     }
+    earlier.sweep();
   }
 
   private void remember(String request, RequestRecord known) {
@@ -238,8 +277,8 @@ final class ResponseCollection implements ServiceState {
     }
   }
 
-  private void forget(Set<String> forgotten) {
-    for (String request : forgotten) {
+  private void forget(List<String> evicted) {
+    for (String request : evicted) {
       requests.remove(request);
       lastSeen.remove(request);
       requestBytes -= ENTRY_BYTES + LeaderMemory.bytesOf(request);
@@ -254,7 +293,7 @@ final class ResponseCollection implements ServiceState {
   }
 
   void complete(Complete end, OpenRequest<Verdict> open) {
-    RequestRecord known = requests.get(end.request());
+    RequestRecord known = find(end.request());
     if (end.isWithdrawn() && (known == null || known.isOver() || known.token() != end.token())) {
       open.respond(new Completed(end.response()));
     } else if (known == null) {

@@ -1,7 +1,6 @@
 package io.kringle.calls.runtime;
 
 import io.kringle.KringleServices;
-import io.kringle.calls.KeyedCalls;
 import io.kringle.calls.messages.CallWireNumbers;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.calls.protocol.IdempotencyStore;
@@ -58,7 +57,7 @@ public final class CallsFeature implements Feature {
 
   @Override
   public List<Class<?>> onDemandApis() {
-    return List.of(KringleServices.class, KeyedCalls.class);
+    return List.of(KringleServices.class);
   }
 
   @Override

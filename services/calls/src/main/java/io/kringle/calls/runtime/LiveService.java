@@ -80,11 +80,14 @@ record LiveService<Q, A>(
 
   @Override
   public KringleFuture<A> call(String key, Q request, CallOptions how) {
-    return services.calls().validating(() -> send(key, request, how, RequestKey.UNCHECKED));
+    return services.calls().validating(() -> send(key, request, how));
   }
 
-  KringleFuture<A> send(String key, Q request, CallOptions how, long fingerprint) {
-    byte[] bytes = requests.write(Objects.requireNonNull(request, "the request is null"));
+  private KringleFuture<A> send(String key, Q request, CallOptions how) {
+    Objects.requireNonNull(request, "the request is null");
+    boolean isKeyed = how.idempotencyKey().isPresent();
+    byte[] bytes = isKeyed ? requests.writeStable(request) : requests.write(request);
+    long fingerprint = isKeyed ? RequestKey.fingerprintOf(bytes) : RequestKey.UNCHECKED;
     Names.checkEncodable("the key", Arguments.key(key));
     OutgoingCall.Target target =
         new OutgoingCall.Target(Id.ofKey(key), Optional.of(key), name, false);

@@ -1,11 +1,9 @@
 package io.kringle.calls.runtime;
 
-import io.kringle.CallOptions;
 import io.kringle.Headers;
 import io.kringle.KringleFuture;
 import io.kringle.KringleServices;
 import io.kringle.Registration;
-import io.kringle.calls.KeyedCalls;
 import io.kringle.common.Bytes;
 import io.kringle.common.RequestKey;
 import io.kringle.node.spi.Arguments;
@@ -35,11 +33,11 @@ record LiveServices(
     ServiceCalls outgoing,
     OutgoingRequests requests,
     PayloadTypes types)
-    implements KringleServices, KeyedCalls, FeatureRuntime {
+    implements KringleServices, FeatureRuntime {
 
   @Override
   public Map<Class<?>, Object> apis() {
-    return Map.of(KringleServices.class, this, KeyedCalls.class, this);
+    return Map.of(KringleServices.class, this);
   }
 
   @Override
@@ -74,17 +72,6 @@ record LiveServices(
         types.of(request),
         types.of(answer),
         ServiceOptions.DEFAULT);
-  }
-
-  @Override
-  public KringleFuture<byte[]> call(
-      String service, String key, byte[] request, CallOptions options) {
-    long fingerprint =
-        options.idempotencyKey().isPresent()
-            ? RequestKey.fingerprintOf(request)
-            : RequestKey.UNCHECKED;
-    return calls.validating(() ->
-        service(service, byte[].class, byte[].class).send(key, request, options, fingerprint));
   }
 
   Registration register(String service, ServiceOptions options, LocalHandlers.Handler answering) {

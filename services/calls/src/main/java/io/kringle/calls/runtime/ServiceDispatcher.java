@@ -53,6 +53,9 @@ final class ServiceDispatcher {
 
   private static final Duration MAX_CALL = CallOptions.MAX_TIMEOUT;
 
+  /** The time after a call's timeout in which a copy of its request may still arrive. */
+  private static final Duration MAX_TRANSIT = Duration.ofMinutes(10);
+
   private final Map<String, Service> services = new ConcurrentHashMap<>();
   private final CallQueue calls;
   private final FairShare share;
@@ -300,6 +303,11 @@ final class ServiceDispatcher {
   private void runOnce(IncomingCall call, HostedOptions options, @Nullable Service service) {
     ServiceRequest request = call.request();
     long within = Math.min(Math.max(1, call.timeLeft().toMillis()), MAX_CALL.toMillis());
+    // Without an idempotency key, only the call itself can repeat its request.
+    long keep =
+        request.once()
+            ? options.keepMillis()
+            : Math.min(options.keepMillis(), within + MAX_TRANSIT.toMillis());
     asking.add(call.answer());
     call.stack()
         .layer(IdempotencyStore.class)
@@ -307,7 +315,7 @@ final class ServiceDispatcher {
             request.key(),
             request.service() + '\n' + request.id(),
             new IdempotencyStore.Policy(
-                Duration.ofMillis(options.keepMillis()),
+                Duration.ofMillis(keep),
                 options.isIdempotent(),
                 Duration.ofMillis(within),
                 request.fingerprint()),

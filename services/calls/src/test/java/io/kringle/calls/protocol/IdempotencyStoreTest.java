@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -166,38 +167,83 @@ final class IdempotencyStoreTest {
     assertThat(cluster.await(bring("a", 2)).payload().toUtf8()).isEqualTo("by 1");
   }
 
-  @Test
-  @Tag("long")
-  void storedResponsesAtTheLimitSurviveRefusalsAndCleanup() {
-    cluster.await(bring("first", 1));
-    cluster.run(Duration.ofSeconds(1));
-    for (int i = 0; i < ResponseCollection.MAX_REQUESTS - 2; i++) {
-      bring("request " + i, 1);
-      cluster.run(Duration.ofMillis(5));
+  private void bringMany(int count, IdempotencyStore.Policy memory) {
+    for (int i = 0; i < count; i++) {
+      bring("request " + i, 1, Duration.ZERO, memory);
+      cluster.run(Duration.ofMillis(1));
     }
-    cluster.run(Duration.ofMinutes(2));
-    refuse("refused");
-    cluster.run(Duration.ofSeconds(3));
-    cluster.await(bring("last", 1));
-    cluster.collections.findAll();
-    assertThat(cluster.await(bring("first", 2)).payload().toUtf8()).isEqualTo("by 1");
+    cluster.run(Duration.ofSeconds(1));
+  }
+
+  private static IdempotencyStore.Policy withBody(long fingerprint) {
+    return new IdempotencyStore.Policy(Duration.ofHours(1), false, MINUTE, fingerprint);
   }
 
   @Test
-  @Tag("long")
-  void busyKeyRejectsNewRequestsInsteadOfForgettingRecentOnes() {
+  @Tag("integration")
+  void keyLastsItsWholeTimeHoweverManyOthersFollow() {
+    cluster.await(bring("first", 1, Duration.ZERO, withBody(100)));
+    cluster.run(Duration.ofMinutes(3));
+    bringMany(10_500, MEMORY);
+    cluster.run(Duration.ofMinutes(50));
+    cluster.collections.findAll();
+    cluster.live().forEach(Cluster.Node::kill);
+    cluster.nodes.forEach(Cluster.Node::start);
+
+    assertThat(cluster.await(bring("first", 2, Duration.ZERO, withBody(100))).payload().toUtf8())
+        .isEqualTo("by 1");
+    Cluster.Answer<ServiceResponse> other = bring("first", 2, Duration.ZERO, withBody(900));
+    cluster.run(Duration.ofSeconds(1));
+    assertThat(other.result()).isEqualTo(Result.failed(Failure.Kind.INVALID, RequestKey.REUSED));
+    assertThat(handled).hasSize(10_501).allSatisfy((request, at) -> assertThat(at).hasSize(1));
+    assertThat(cluster.collections.items(IdempotencyStore.KIND.collection("photo")).keySet())
+        .as("the requests that a leader loads")
+        .filteredOn(key -> key.startsWith("q"))
+        .hasSize(10_000);
+  }
+
+  @Test
+  @Tag("integration")
+  void keysThatExpireTogetherAreAllRemoved() {
+    bringMany(11_000, MEMORY);
+    cluster.run(Duration.ofMinutes(61));
+
+    cluster.collections.findAll();
+    cluster.run(MINUTE);
+
+    assertThat(cluster.collections.everything()).isEmpty();
+  }
+
+  @Test
+  @Tag("integration")
+  void sweepSparesResponseOfExpiredKeyThatIsUsedAgain() {
     cluster.await(bring("first", 1));
-    for (int i = 1; i < ResponseCollection.MAX_REQUESTS; i++) {
-      bring("request " + i, 1);
-      cluster.run(Duration.ofMillis(5));
+    bringMany(10_000, MEMORY);
+    cluster.run(Duration.ofMinutes(61));
+    assertThat(cluster.await(bring("first", 2)).payload().toUtf8()).isEqualTo("by 2");
+
+    cluster.collections.findAll();
+    cluster.run(MINUTE);
+
+    assertThat(cluster.await(bring("first", 3)).payload().toUtf8()).isEqualTo("by 2");
+  }
+
+  @Test
+  @Tag("integration")
+  void rejectsNewRequestWhileTenThousandAreRunning() {
+    for (int i = 0; i < 10_000; i++) {
+      bring("request " + i, 1, Duration.ofSeconds(3), MEMORY);
     }
-    Cluster.Answer<ServiceResponse> excess = bring("excess", 1);
-    cluster.run(Duration.ofSeconds(40));
+    cluster.run(Duration.ofMillis(500));
+    Cluster.Answer<ServiceResponse> excess =
+        bring(
+            "excess",
+            1,
+            Duration.ZERO,
+            new IdempotencyStore.Policy(MINUTE, false, Duration.ofMillis(400), 0));
+    cluster.run(Duration.ofSeconds(4));
 
     assertThat(kind(excess)).isEqualTo(Failure.Kind.OVERLOADED);
-    assertThat(cluster.await(bring("first", 2)).payload().toUtf8()).isEqualTo("by 1");
-
-    cluster.run(Duration.ofMinutes(2));
     assertThat(cluster.await(bring("excess", 2)).payload().toUtf8()).isEqualTo("by 2");
   }
 

@@ -10,9 +10,12 @@ import io.kringle.KringleFuture;
 import io.kringle.KringleService;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
+import io.kringle.common.RequestKey;
 import io.kringle.testkit.Await;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -113,5 +116,32 @@ class DeduplicatedServiceTest {
     Await.await()
         .ignoreExceptions()
         .until(() -> Await.join(huge.call("ann", "10", CALL.idempotencyKey("order 1"))) == 2);
+  }
+
+  @Test
+  void rejectsUsedKeyWithAnotherRequest() {
+    service("pay").deduplicated(Duration.ofHours(1)).handle(amount -> Integer.valueOf(amount));
+    CallOptions once = CallOptions.timeout("10s").idempotencyKey("order 1");
+    assertThat(service("pay").call("ann", "100", once).await()).isEqualTo(100);
+
+    assertThatThrownBy(() -> service("pay").call("ann", "900", once).await())
+        .hasFieldOrPropertyWithValue("kind", KringleException.Kind.INVALID)
+        .hasMessageContaining(RequestKey.REUSED);
+    assertThat(service("pay").call("ann", "100", once).await()).isEqualTo(100);
+  }
+
+  record Basket(Set<String> items) {}
+
+  @Test
+  void acceptsRetryWhoseSetIteratesInAnotherOrder() {
+    KringleService<Basket, Integer> shop =
+        node.services().service("shop", Basket.class, Integer.class);
+    shop.deduplicated(Duration.ofHours(1)).handle(basket -> handled.incrementAndGet());
+
+    // The two names have one hash code.
+    for (List<String> items : List.of(List.of("Aa", "BB"), List.of("BB", "Aa"))) {
+      Basket basket = new Basket(new HashSet<>(items));
+      assertThat(shop.call("ann", basket, CALL.idempotencyKey("order 1")).await()).isEqualTo(1);
+    }
   }
 }
