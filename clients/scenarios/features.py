@@ -359,6 +359,8 @@ def services_return_replies_and_typed_errors(t):
 
     shop.host(sell, deduplicate=seconds(3600))
     equal([shop.call("a/../b", "tea", idempotency_key="é 1") for _ in range(2)], [["a/../b", 1]] * 2)
+    with raises("InvalidError", "already used for a different request"):
+        shop.call("a/../b", "coffee", idempotency_key="é 1")
     with raises("ServiceError") as error:
         shop.call("k", "gone")
     equal([error["code"], error["body"]], ["sold-out", {"left": 0}])
@@ -395,6 +397,9 @@ def entities_commit_state_and_effects_together(t):
     await_true(lambda: [counters.ask("ann", 0), counters.ask("bob", 0)] == [105, 7], "the timer and the message")
     counters.tell("bob", -7)
     equal(counters.ask("bob", 1), 1)
+    equal([counters.ask("eve", 2, idempotency_key="once") for _ in range(2)], [2, 2])
+    with raises("InvalidError", "already used for a different request"):
+        counters.ask("eve", 3, idempotency_key="once")
 
 
 def cache_entries_are_stored_and_invalidated(t):

@@ -38,8 +38,9 @@ public interface EntityRef<C, R> {
    * Sends a command, and completes with its reply. A durable entity whose effect has no reply
    * discards the effect, and the call fails with {@code REFUSED}.
    *
-   * @param options a durable entity remembers an idempotency key with its reply for ten minutes; an
-   *     actor rejects it as {@code INVALID}. The priority has no effect
+   * @param options a durable entity remembers an idempotency key with its reply for ten minutes,
+   *     and rejects another command with that key as {@code INVALID}, as an actor does any key. The
+   *     priority has no effect
    */
   KringleFuture<R> ask(C command, CallOptions options);
 

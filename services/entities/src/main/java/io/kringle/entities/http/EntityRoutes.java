@@ -20,7 +20,6 @@ import io.kringle.EntityBacklog;
 import io.kringle.EntityRef;
 import io.kringle.EntityType;
 import io.kringle.entities.EntityListing;
-import io.kringle.entities.KeyedCommands;
 import io.kringle.http.model.ServiceErrorJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.IdempotencyKey;
@@ -111,8 +110,7 @@ public final class EntityRoutes implements RouteProvider {
   private static CompletionStage<Response> call(Request request, String name, String key) {
     EntityType<byte[], byte[]> type =
         validated(() -> EntityType.of(name, byte[].class, byte[].class));
-    EntityRef<byte[], byte[]> entity =
-        request.node().feature(KeyedCommands.class).checkingKeys(type).ref(key);
+    EntityRef<byte[], byte[]> entity = request.node().entities().of(type).ref(key);
     CallOptions options = validated(() -> options(request));
     boolean isTell = request.query().flag("tell");
     return request

@@ -195,7 +195,6 @@ final class DurableActivation extends Activation {
         }
         break;
       }
-      each.command.sharedFailure.ifPresent(failure -> recalled.putIfAbsent(key, failure));
       each.command.limitWait(backlog());
       each.command.timing.start(host.world().now());
       calls.add(new EntityBatch.TimedCommand(each.command, each.deadline + clockOffset));
@@ -414,7 +413,7 @@ final class DurableActivation extends Activation {
           && ran.sharedFailure.isEmpty()) {
         requests.stream()
             .skip(requestsInBatch)
-            .filter(waiting -> waiting.command.idempotencyKey().equals(ran.idempotencyKey()))
+            .filter(waiting -> waiting.command.isRetryOf(ran))
             .forEach(waiting -> waiting.command.sharedFailure = Optional.of(failure));
       }
     }

@@ -83,8 +83,7 @@ final class EntityBatch {
    *
    * @param acknowledgements the last message that each receiver has handled
    * @param isWoken whether the alarm has fired, and so must be set again
-   * @param recalled the archived replies and the shared failures for the idempotency keys of the
-   *     calls
+   * @param recalled the archived replies for the idempotency keys of the calls
    */
   record Input(
       Map<Receiver, Long> acknowledgements,
@@ -233,7 +232,7 @@ final class EntityBatch {
     for (TimedCommand call : calls) {
       if (obstacle(call).isEmpty()) {
         if ((!responses.isEmpty() && decisionTime() >= end)
-            || (isNew(call.request()) && !mayHandle(call.request().command().payload()))) {
+            || (isNew(call) && !mayHandle(call.request().command().payload()))) {
           break;
         }
         end = Math.min(end, call.deadline() - call.request().timeoutMillis() / 10);
@@ -244,11 +243,16 @@ final class EntityBatch {
   }
 
   /** Whether a command is next in its session, and no earlier outcome answers it. */
-  private boolean isNew(Invoke request) {
+  private boolean isNew(TimedCommand call) {
+    Invoke request = call.request();
     long last = draft.receipts.last(request);
     return request.previous() <= last
         && request.sequence() > last
-        && draft.receipts.keyedReply(request).isEmpty();
+        && earlierOutcome(call).isEmpty();
+  }
+
+  private Optional<Outcome> earlierOutcome(TimedCommand call) {
+    return draft.receipts.keyedReply(call.request()).or(() -> call.queued().sharedFailure);
   }
 
   private Optional<Failed> obstacle(TimedCommand call) {
@@ -269,8 +273,7 @@ final class EntityBatch {
     EntityMessage response =
         request.sequence() <= last
             ? receipts.replay(request)
-            : receipts
-                .keyedReply(request)
+            : earlierOutcome(call)
                 .map(earlier -> repeat(call, earlier))
                 .orElseGet(() -> execute(call));
     // Even an outcome without an effect must be stored if a copy may still arrive, or that copy

@@ -1,6 +1,7 @@
 package io.kringle.entities.protocol;
 
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.entities.messages.EntityMessage.Failed;
 import io.kringle.entities.messages.EntityMessage.Invoke;
 import io.kringle.node.spi.admission.Backlog;
@@ -27,7 +28,7 @@ public final class QueuedCommand {
   /** Whether it has passed a rejected command of its sender. */
   final boolean hasPassed;
 
-  /** The failure of a command with the same idempotency key, which ran while this one waited. */
+  /** The failure of a command that this one repeats, and that ran while this one waited. */
   Optional<Failed> sharedFailure = Optional.empty();
 
   private volatile long latestStart;
@@ -76,5 +77,12 @@ public final class QueuedCommand {
 
   boolean isOverdue() {
     return OVERDUE.equals(obstacle);
+  }
+
+  /** Whether this command has the idempotency key of another, and the same payload. */
+  boolean isRetryOf(QueuedCommand other) {
+    return idempotencyKey().equals(other.idempotencyKey())
+        && !RequestKey.differ(
+            request.command().fingerprint(), other.request.command().fingerprint());
   }
 }

@@ -47,7 +47,7 @@ final class ReceiptTable {
   private final Map<String, KeyedReply> keyed = new LinkedHashMap<>();
   private final List<Segment> archive = new ArrayList<>(0);
 
-  /** The archived replies and the shared failures for the idempotency keys of this batch. */
+  /** The archived replies for the idempotency keys of this batch. */
   private Map<String, Outcome> recalled = Collections.emptyMap();
 
   private long receiptBytes;

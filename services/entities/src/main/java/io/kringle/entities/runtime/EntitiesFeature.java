@@ -4,7 +4,6 @@ import io.kringle.KringleEntities;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.entities.EntitiesConfig;
 import io.kringle.entities.EntityListing;
-import io.kringle.entities.KeyedCommands;
 import io.kringle.entities.messages.EntityWireNumbers;
 import io.kringle.entities.protocol.EntitiesLayer;
 import io.kringle.node.spi.Feature;
@@ -39,7 +38,7 @@ public final class EntitiesFeature implements Feature {
 
   @Override
   public List<Class<?>> onDemandApis() {
-    return List.of(KringleEntities.class, EntityListing.class, KeyedCommands.class);
+    return List.of(KringleEntities.class, EntityListing.class);
   }
 
   @Override

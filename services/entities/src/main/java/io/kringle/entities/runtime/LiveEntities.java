@@ -18,7 +18,6 @@ import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.entities.ActorEntity;
 import io.kringle.entities.EntityListing;
-import io.kringle.entities.KeyedCommands;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.MaintenanceMessage.DropMessage;
 import io.kringle.entities.messages.MaintenanceMessage.DropTimer;
@@ -54,8 +53,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Implements {@link KringleEntities}: keeps the registered types, and creates references. */
-final class LiveEntities
-    implements KringleEntities, KeyedCommands, EntityListing, FeatureRuntime, TypeRegistry {
+final class LiveEntities implements KringleEntities, EntityListing, FeatureRuntime, TypeRegistry {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(10);
 
   /** All entities of a type share these threads, of which only blocked handlers use many. */
@@ -84,8 +82,7 @@ final class LiveEntities
 
   @Override
   public Map<Class<?>, Object> apis() {
-    return Map.of(
-        KringleEntities.class, this, EntityListing.class, this, KeyedCommands.class, this);
+    return Map.of(KringleEntities.class, this, EntityListing.class, this);
   }
 
   @Override
@@ -105,15 +102,6 @@ final class LiveEntities
 
   @Override
   public <C, R> Entities<C, R> of(EntityType<C, R> type) {
-    return entities(type, false);
-  }
-
-  @Override
-  public <C, R> Entities<C, R> checkingKeys(EntityType<C, R> type) {
-    return entities(type, true);
-  }
-
-  private <C, R> Entities<C, R> entities(EntityType<C, R> type, boolean checksKeys) {
     PayloadType<C> commands = context.payloadTypes().of(type.commands());
     PayloadType<R> replies = context.payloadTypes().of(type.replies());
     return key ->
@@ -123,8 +111,7 @@ final class LiveEntities
             type.name(),
             Objects.requireNonNull(key, "the key is null"),
             commands,
-            replies,
-            checksKeys);
+            replies);
   }
 
   @Override

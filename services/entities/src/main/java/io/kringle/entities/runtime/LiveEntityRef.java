@@ -25,19 +25,14 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * Implements {@link EntityRef}: serializes commands and deserializes replies.
- *
- * @param checksKeys whether an idempotency key may not be reused for another command
- */
+/** Implements {@link EntityRef}: serializes commands and deserializes replies. */
 record LiveEntityRef<C, R>(
     NodeContext node,
     OutgoingRequests outgoing,
     String type,
     String key,
     PayloadType<C> commands,
-    PayloadType<R> replies,
-    boolean checksKeys)
+    PayloadType<R> replies)
     implements EntityRef<C, R> {
   @Override
   public KringleFuture<R> ask(C command, CallOptions options) {
@@ -54,14 +49,13 @@ record LiveEntityRef<C, R>(
     return node.calls()
         .validating(() -> {
           try {
-            Bytes payload = EntityPayloads.limited("the command", commands.write(command));
+            String once = options.idempotencyKey().orElse("");
+            byte[] bytes = once.isEmpty() ? commands.write(command) : commands.writeStable(command);
+            Bytes payload = EntityPayloads.limited("the command", bytes);
             EntityId entity = new EntityId(type, key);
             ApiOperation operation = ApiOperation.call("entity", type, key);
-            String once = options.idempotencyKey().orElse("");
             long fingerprint =
-                checksKeys && !once.isEmpty()
-                    ? RequestKey.fingerprintOf(payload.array())
-                    : RequestKey.UNCHECKED;
+                once.isEmpty() ? RequestKey.UNCHECKED : RequestKey.fingerprintOf(bytes);
             return node.calls()
                 .tracing()
                 .send(

@@ -1,13 +1,16 @@
 package io.kringle.entities.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.CallOptions;
 import io.kringle.DurableEntity;
 import io.kringle.EntityRef;
 import io.kringle.EntityType;
 import io.kringle.Kringle;
+import io.kringle.KringleException;
 import io.kringle.KringleFuture;
+import io.kringle.common.RequestKey;
 import io.kringle.entities.messages.EntityId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,10 +53,26 @@ final class IdempotencyKeysTest extends AccountRing {
 
     List<KringleFuture<String>> again = new ArrayList<>();
     for (int key = 0; key < 100; key++) {
-      again.add(ask((owner + 1) % 3, key, 0));
+      again.add(ask((owner + 1) % 3, key, 10_000));
     }
     assertThat(again.stream().map(this::get)).isEqualTo(replies);
     assertThat(get(ask((owner + 1) % 3, 100, 0))).isEqualTo("100");
+  }
+
+  @Test
+  void rejectsUsedKeyWithAnotherCommand() {
+    // The first replies are archived, and the last is in the entity's record.
+    for (int key = 0; key < 10; key++) {
+      get(ask(0, key, key < 9 ? 10_000 : 0));
+    }
+
+    for (int key : List.of(0, 9)) {
+      assertThatThrownBy(() -> ask(1, key, 7).await())
+          .hasFieldOrPropertyWithValue("kind", KringleException.Kind.INVALID)
+          .hasMessageContaining(RequestKey.REUSED);
+    }
+    assertThat(get(ask(1, 9, 0))).isEqualTo("9");
+    assertThat(get(ask(1, 10, 0))).isEqualTo("10");
   }
 
   @Test
@@ -66,7 +85,8 @@ final class IdempotencyKeysTest extends AccountRing {
       assertThat(get(reply).strip()).isEqualTo(Integer.toString(key));
     }
     int nineMinutesOld = commands - 10 * 60 * 9;
-    assertThat(get(ask(1, nineMinutesOld, 0)).strip()).isEqualTo(Integer.toString(nineMinutesOld));
+    assertThat(get(ask(1, nineMinutesOld, 200)).strip())
+        .isEqualTo(Integer.toString(nineMinutesOld));
     assertThat(get(ask(1, 0, 0))).as("forgotten").isEqualTo(Integer.toString(commands));
   }
 }

@@ -77,6 +77,21 @@ final class RunningCommandsTest extends AccountRing {
     assertThat(get(add())).isOne();
   }
 
+  @Test
+  void anotherCommandWithTheKeyDoesNotShareTheFailure() {
+    host(addClient());
+    isFailing = true;
+    KringleFuture<Integer> failing = add();
+    run(2);
+    CallOptions options = CallOptions.timeout(LIMIT).idempotencyKey("first");
+    KringleFuture<Integer> other = ring.node(0).entities().of(TYPE).ref("hits").ask(900, options);
+
+    assertThatThrownBy(() -> get(failing)).hasMessageContaining("out of order");
+    isFailing = false;
+
+    assertThat(get(other)).isEqualTo(900);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void retryLearnsThatACancelledCommandExceededTheTimeLimit(boolean isHostedByOwner) {
