@@ -235,6 +235,7 @@ public sealed interface LeaseItem extends Message {
    * {@link #PREFIX}, so the leader does not keep it in memory.
    *
    * @param expires when the leader may forget it
+   * @param fingerprint that of the request's key
    */
-  record Released(long expires) implements Message {}
+  record Released(long expires, @Added long fingerprint) implements Message {}
 }

@@ -1,14 +1,16 @@
 package io.kringle.leases.protocol;
 
 import io.kringle.common.Deduplication;
+import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.leases.messages.LeaseItem;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.ExpiringKeys;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.ring.Id;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,66 +20,59 @@ import java.util.Optional;
  */
 final class ReleasedKeys {
   private static final String PREFIX = "e";
-  private static final int PAGE_ITEMS = 256;
-  private static final Duration PAGE_PAUSE = Duration.ofMillis(100);
+
+  private static final Failure RELEASED =
+      Failure.of(
+          Failure.Kind.NOT_HELD,
+          "the lease of this idempotency key was released; acquire it with a new key");
+
+  private static final Failure REUSED = Failure.of(Failure.Kind.INVALID, RequestKey.REUSED);
 
   private final ServiceContext context;
-  private boolean isSweeping;
+  private final ExpiringKeys<LeaseItem.Released> keys;
 
   ReleasedKeys(ServiceContext context) {
     this.context = context;
+    keys =
+        new ExpiringKeys<>(
+            context,
+            PREFIX,
+            LeaseItem.Released.class,
+            LeaseItem.Released::expires,
+            (key, released) -> List.of());
   }
 
-  private static Optional<String> itemOf(LeaseMessage.Acquire request) {
-    return request
-        .key()
-        .map(key -> PREFIX + Id.ofKey(key.name() + request.kind() + request.name()));
+  private static String nameOf(LeaseMessage.Acquire request, RequestKey key) {
+    return Id.ofKey(key.name() + request.kind() + request.name()).toString();
   }
 
   static void prefetch(LeaderRequest<?> request, ItemPrefetcher items) {
     if (request instanceof LeaseMessage.Acquire acquire) {
-      itemOf(acquire).ifPresent(items::item);
+      acquire.key().ifPresent(key -> items.item(PREFIX + nameOf(acquire, key)));
     }
   }
 
-  boolean contains(LeaseMessage.Acquire request) {
-    return itemOf(request)
-        .flatMap(item -> context.items().find(LeaseItem.Released.class, item))
-        .filter(released -> released.expires() >= context.time())
-        .isPresent();
+  /** Returns why a request is rejected; empty unless the lease of its key was released. */
+  Optional<Failure> rejection(LeaseMessage.Acquire request) {
+    return request
+        .key()
+        .flatMap(key ->
+            keys.find(nameOf(request, key))
+                .map(known ->
+                    RequestKey.differ(known.fingerprint(), key.fingerprint()) ? REUSED : RELEASED));
   }
 
   /** Adds the key of a request, if it has one, to the batch that releases its lease. */
   void add(LeaseMessage.Acquire request, CollectionView.WriteBatch batch) {
     long expires = context.time() + Deduplication.MIN_WINDOW.toMillis();
-    itemOf(request).ifPresent(item -> batch.put(item, new LeaseItem.Released(expires)));
+    request
+        .key()
+        .ifPresent(key ->
+            keys.put(
+                batch, nameOf(request, key), new LeaseItem.Released(expires, key.fingerprint())));
   }
 
-  /** Removes the expired keys, page by page. */
   void sweep() {
-    if (!isSweeping) {
-      isSweeping = true;
-      sweepFrom(PREFIX);
-    }
-  }
-
-  private void sweepFrom(String from) {
-    context.whenLoaded(() -> page(from), () -> removeExpired(page(from)));
-  }
-
-  private List<CollectionView.Found<LeaseItem.Released>> page(String from) {
-    return context.items().from(LeaseItem.Released.class, PREFIX, from, PAGE_ITEMS);
-  }
-
-  private void removeExpired(List<CollectionView.Found<LeaseItem.Released>> page) {
-    CollectionView.WriteBatch batch = context.items().batch();
-    page.stream()
-        .filter(each -> each.item().expires() < context.time())
-        .forEach(each -> batch.remove(each.key()));
-    boolean isAccepted = batch.isEmpty() || context.items().change(batch).isEmpty();
-    isSweeping = isAccepted && page.size() == PAGE_ITEMS;
-    if (isSweeping) {
-      context.after(PAGE_PAUSE, () -> sweepFrom(page.get(PAGE_ITEMS - 1).key()));
-    }
+    keys.sweep();
   }
 }

@@ -115,10 +115,9 @@ final class ShardLeader implements ServiceState {
     if (earlier.isPresent()) {
       return takeOver(earlier.get(), request);
     }
-    if (released.contains(request)) {
-      return Result.failed(
-          Failure.Kind.NOT_HELD,
-          "the lease of this idempotency key was released; acquire it with a new key");
+    Optional<Failure> used = released.rejection(request);
+    if (used.isPresent()) {
+      return Result.failed(used.get());
     }
     if (line.kind == Kind.POOL && line.resources.isEmpty()) {
       return Result.failed(
