@@ -54,6 +54,7 @@ public final class EntitiesDriver implements Driver {
   private final List<Operation> history = new ArrayList<>();
   private final Set<String> keys = new TreeSet<>();
   private final Map<String, Journal> audited = new TreeMap<>();
+  private final RepeatedCommands repeats;
   private final boolean isOpen;
   private int bursts;
 
@@ -63,6 +64,7 @@ public final class EntitiesDriver implements Driver {
   private EntitiesDriver(RingContext context) {
     this.context = context;
     isOpen = context.mayNeedCuts();
+    repeats = new RepeatedCommands(context);
   }
 
   /** About every second burst activates its entity. */
@@ -84,6 +86,7 @@ public final class EntitiesDriver implements Driver {
       return;
     }
     bursts++;
+    repeats.act(node);
     boolean isAccount = context.random().chance(0.4);
     String key =
         isAccount
@@ -132,8 +135,11 @@ public final class EntitiesDriver implements Driver {
 
   private void append(Application node, String key, boolean hasReply) {
     Sent sent = checker.add(key, bursts);
+    Command command = hasReply ? new Journals.Append(sent.id, 0) : new Journals.Mute(sent.id);
     KringleFuture<Tail> reply =
-        ask(node, key, hasReply ? new Journals.Append(sent.id, 0) : new Journals.Mute(sent.id));
+        hasReply && context.random().chance(0.5)
+            ? repeats.ask(node, key, command, "command " + sent.id)
+            : ask(node, key, command);
     track(node, sent, reply);
     Operation.Invocation write = new Operation.Write(value(sent.id), new Operation.Always());
     record(node, key, write, reply, tail -> new Operation.Written(tail.size()));
@@ -207,6 +213,7 @@ public final class EntitiesDriver implements Driver {
   @Override
   public void ringDestroyed(long backupNanos) {
     checker.keepUntil(backupNanos);
+    repeats.clear();
     restores++;
   }
 

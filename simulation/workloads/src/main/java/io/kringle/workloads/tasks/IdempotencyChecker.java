@@ -18,10 +18,14 @@ import java.util.function.Consumer;
 
 /**
  * Runs a service in a simulation, and checks that it handles duplicate requests only once. Each
- * request must be handled once, and all its copies must get the same response.
+ * request must be handled once, and all its copies must get the same response. Another request with
+ * its idempotency key must fail.
  */
 final class IdempotencyChecker {
   static final Figure ANSWERED = Figure.total("calls", "deduplicated calls with a response");
+
+  /** Marks a request that has the idempotency key of the request that follows the mark. */
+  private static final String OTHER = "other than ";
 
   private static final Duration WINDOW = Duration.ofDays(1);
   private static final CallOptions OPTIONS = CallOptions.timeout(Duration.ofSeconds(10));
@@ -56,7 +60,9 @@ final class IdempotencyChecker {
 
   /** One request in five ends with an expected error, which is replayed like a response. */
   private CompletionStage<String> handle(Application node, String request) {
-    if (!handled.add(request)) {
+    if (request.startsWith(OTHER)) {
+      acceptedOther(request.substring(OTHER.length()));
+    } else if (!handled.add(request)) {
       context.fail(request + " was handled twice, although the service deduplicates requests");
     }
     CompletableFuture<String> done = new CompletableFuture<>();
@@ -98,6 +104,38 @@ final class IdempotencyChecker {
             check.accept("the error " + error.code());
           }
         });
+  }
+
+  /** Sends a request that no copy follows, and runs a task if it gets a response. */
+  void callOnce(Application node, String key, String request, Runnable then) {
+    send(node, key, request, request, then);
+  }
+
+  /** Sends another request with the idempotency key of one, if that has a response. */
+  void reuseKey(Application node, String key, String request) {
+    if (responses.containsKey(request)) {
+      send(node, key, OTHER + request, request, () -> acceptedOther(request));
+    }
+  }
+
+  private void send(Application node, String key, String body, String once, Runnable answered) {
+    context.follow(
+        node,
+        "a call",
+        service(node).call(key, body, OPTIONS.idempotencyKey(once)),
+        response -> answered.run(),
+        failure -> {
+          if (failure instanceof ServiceException) {
+            answered.run();
+          }
+        });
+  }
+
+  private void acceptedOther(String request) {
+    // A restore may have freed the key meanwhile.
+    if (responses.containsKey(request)) {
+      context.fail("the idempotency key of " + request + " was accepted for another request");
+    }
   }
 
   /** Forgets the requests that a backup which began at this time may lack. */
