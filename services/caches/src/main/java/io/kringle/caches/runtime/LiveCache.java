@@ -148,20 +148,21 @@ final class LiveCache<T> implements KringleCache<T> {
   private <R> KringleFuture<R> read(CacheKey key, BiFunction<Optional<T>, Long, R> toResult) {
     NearValues<T>.Refresh refresh = near == null ? null : near.refresh(key.key());
     CacheMessage.Get get = new CacheMessage.Get(key, refresh == null ? 0 : refresh.knownStamp());
-    return CallQueue.harmless(decoded(
-        ask("cache_get", get),
-        lookup -> {
-          Optional<Value> found = lookup.value();
-          Optional<T> value =
-              refresh == null
-                  ? found.flatMap(each -> decode(key, each))
-                  : refresh.complete(found, each -> decode(key, each));
-          (value.isPresent() ? counters.remoteHits : counters.misses).increment();
-          R result = toResult.apply(value, lookup.version());
-          return value.isEmpty() && found.isPresent()
-              ? discard(key, found.get()).onLoop().thenApply(done -> result)
-              : CompletableFuture.completedFuture(result);
-        }));
+    return CallQueue.harmless(
+        decoded(
+            ask("cache_get", get),
+            lookup -> {
+              Optional<Value> found = lookup.value();
+              Optional<T> value =
+                  refresh == null
+                      ? found.flatMap(each -> decode(key, each))
+                      : refresh.complete(found, each -> decode(key, each));
+              (value.isPresent() ? counters.remoteHits : counters.misses).increment();
+              R result = toResult.apply(value, lookup.version());
+              return value.isEmpty() && found.isPresent()
+                  ? discard(key, found.get()).onLoop().thenApply(done -> result)
+                  : CompletableFuture.completedFuture(result);
+            }));
   }
 
   /** Another release of the application may have written the value, so it is only a miss. */
