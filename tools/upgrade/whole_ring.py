@@ -30,6 +30,20 @@ def join_and_split(ring: Ring, old: Build) -> None:
     await_true(lambda: count_splits(ring) > splits, f'{joiner.name} to split an arc')
 
 
+def check_newcomer_is_refused(ring: Ring, new: Build) -> None:
+    newcomer = ring.add_node()
+    ring.nodes.remove(newcomer)
+    # The next node takes its name.
+    newcomer.log = ring.work / 'refused-newcomer.txt'
+    newcomer.options = [*(option for option in newcomer.options if not option.startswith('--data=')),
+                        f'--data={ring.work / "refused-newcomer"}', f'--seeds={ring.seeds}']
+    newcomer.launch(new)
+    try:
+        await_true(lambda: 'upgrade them together' in newcomer.log.read_text(), 'a new node to refuse the old ring')
+    finally:
+        newcomer.kill()
+
+
 def upgrade_whole_ring(old: Build, new: Build, work: Path, is_replaced: bool) -> None:
     """One node stops early, and misses a split.
 
@@ -41,6 +55,7 @@ def upgrade_whole_ring(old: Build, new: Build, work: Path, is_replaced: bool) ->
         for node, digits in zip(ring.nodes, IDS, strict=False):
             node.options.append(f'--id={digits:0<40}')
         ring.start(old)
+        check_newcomer_is_refused(ring, new)
         lagging = ring.nodes[1]
         report('storing data of every kind')
         sets = [StoredData(ring, 'early'), StoredData(ring, 'late')]

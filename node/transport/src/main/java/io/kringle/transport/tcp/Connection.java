@@ -394,7 +394,11 @@ final class Connection extends ByteToMessageDecoder {
 
   /** Writes a message that bypasses the send queue. */
   void sendNow(Message message) {
-    byte[] bytes = context.codec().encode(message);
+    sendNow(context.codec().encode(message));
+  }
+
+  /** Writes an encoded message that bypasses the send queue. */
+  void sendNow(byte[] bytes) {
     ByteBuf frame = Unpooled.buffer().writeInt(bytes.length).writeBytes(bytes);
     channel().writeAndFlush(frame, channel().voidPromise());
   }

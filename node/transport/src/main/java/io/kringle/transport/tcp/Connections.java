@@ -48,6 +48,7 @@ final class Connections implements ConnectionListener {
   private final PeerLinks links;
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final DialBacks dialBacks;
+  private final FormatProbes formats;
   private final RefusalCache refusals = new RefusalCache();
 
   /** The permissions with which each client has last connected. */
@@ -70,6 +71,7 @@ final class Connections implements ConnectionListener {
     this.quota = new ConnectionQuota(context.config(), connections, links::isIdle, links::retire);
     this.duplicates = new DuplicateIdResolver(context, links, quota);
     this.dialBacks = new DialBacks(context, sockets, this::reached);
+    this.formats = new FormatProbes(context, connections);
   }
 
   List<Connection> all() {
@@ -218,7 +220,7 @@ final class Connections implements ConnectionListener {
   @Override
   public void opened(Connection connection) {
     bind(connection);
-
+    formats.opened(connection);
     links.opened(connection);
     duplicates.onAlive(connection);
   }
@@ -239,9 +241,17 @@ final class Connections implements ConnectionListener {
     }
   }
 
-  /** {@inheritDoc} Those that are not the transport's own go to the node. */
   @Override
   public void received(Peer from, Grant grant, Message message) {
+    if (formats.isPending(from)) {
+      formats.received(from, message, () -> dispatch(from, grant, message));
+    } else {
+      dispatch(from, grant, message);
+    }
+  }
+
+  /** Messages that are not the transport's own go to the node. */
+  private void dispatch(Peer from, Grant grant, Message message) {
     switch (message) {
       case LivenessProbe _ -> links.sendOwn(from, new LivenessReply());
       case LivenessReply _ -> links.current(from.id()).ifPresent(duplicates::onAlive);
@@ -282,6 +292,7 @@ final class Connections implements ConnectionListener {
       return;
     }
     dialBacks.closed(connection);
+    formats.closed(connection);
     connection
         .dialledEndpoint()
         .ifPresent(to ->

@@ -106,7 +106,8 @@ record TransportContext(
     if (hello.maxVersion() < minVersion) {
       throw new HandshakeException(
           ("protocol version mismatch: %s runs a version of Kringle that cannot work with the"
-                  + " upgraded data of %s; upgrade all nodes and Java clients")
+                  + " upgraded data of %s; upgrade all nodes and Java clients. A ring of format 1"
+                  + " upgrades as a whole: stop all its nodes first")
               .formatted(hello.advertised(), self.endpoint()));
     }
     Optional<String> unreachable = hello.advertised().unreachableReason();

@@ -79,7 +79,17 @@ class ConnectionOverloadTest {
     Handshake.write(
         hello,
         new Hello(
-            false, 1, 1, 0, id(number), 1, number, 1, Optional.empty(), Optional.empty(), NOWHERE));
+            false,
+            1,
+            Handshake.VERSION,
+            0,
+            id(number),
+            1,
+            number,
+            1,
+            Optional.empty(),
+            Optional.empty(),
+            NOWHERE));
     hello.readBytes(socket.getOutputStream(), hello.readableBytes());
     socket.setSoTimeout((int) TestNode.TIMEOUT.toMillis());
     var _ = socket.getInputStream().read();

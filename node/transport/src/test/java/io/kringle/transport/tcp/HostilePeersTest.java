@@ -3,10 +3,16 @@ package io.kringle.transport.tcp;
 import static io.kringle.transport.tcp.TestNode.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.codec.KryoCodec;
+import io.kringle.codec.LivenessReply;
+import io.kringle.codec.UnknownType;
+import io.kringle.codec.WireMessages;
 import io.kringle.common.io.ConnectionFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Schema;
 import io.kringle.transport.tcp.TestNode.Numbered;
 import io.kringle.transport.tcp.handshake.Greeting;
 import io.kringle.transport.tcp.handshake.Greeting.Hello;
@@ -134,6 +140,47 @@ class HostilePeersTest {
   }
 
   @Test
+  void deliversNothingFromMemberOfFormat1() throws IOException {
+    try (Socket socket = introducedWithVersion1()) {
+      sendFrames(socket, new Numbered(-7), new UnknownType(466), new LivenessReply());
+      assertClosed(socket);
+    }
+    exchange();
+
+    assertThat(node.numbers()).doesNotContain(-7);
+    assertThat(node.stats().lastRefusal())
+        .hasValueSatisfying(reason -> assertThat(reason).contains("format 1", "together"));
+  }
+
+  @Test
+  void deliversEverythingInOrderFromMemberOfFormat2() throws IOException {
+    try (Socket socket = introducedWithVersion1()) {
+      sendFrames(socket, new Numbered(-7), new Numbered(-8), new LivenessReply(), new Numbered(-9));
+
+      eventually(() -> node.numbers().contains(-9));
+      assertThat(node.numbers()).containsSubsequence(-7, -8, -9);
+    }
+  }
+
+  private Socket introducedWithVersion1() throws IOException {
+    Socket socket = connect();
+    send(socket, hello(STRANGER, NOWHERE, 1));
+    assertThat(readGreeting(socket)).isInstanceOf(Hello.class);
+    return socket;
+  }
+
+  private static void sendFrames(Socket socket, Message... messages) throws IOException {
+    Schema schema = new Schema().add(1000, Numbered.class);
+    WireMessages.register(schema);
+    ByteBuf frames = Unpooled.buffer();
+    for (Message message : messages) {
+      byte[] bytes = new KryoCodec(schema).encode(message);
+      frames.writeInt(bytes.length).writeBytes(bytes);
+    }
+    send(socket, frames);
+  }
+
+  @Test
   void refusesUnreachableAdvertisedAddress() throws IOException {
     for (Endpoint nowhere :
         List.of(
@@ -152,10 +199,15 @@ class HostilePeersTest {
   }
 
   private static ByteBuf hello(Id id, Endpoint advertised) {
+    return hello(id, advertised, Handshake.VERSION);
+  }
+
+  private static ByteBuf hello(Id id, Endpoint advertised, int version) {
     ByteBuf bytes = Unpooled.buffer();
     Handshake.write(
         bytes,
-        new Hello(false, 1, 1, 0, id, 1, 1, 1, Optional.empty(), Optional.empty(), advertised));
+        new Hello(
+            false, 1, version, 0, id, 1, 1, 1, Optional.empty(), Optional.empty(), advertised));
     return bytes;
   }
 
