@@ -77,7 +77,10 @@ public final class BackupRows {
       }
       return Result.ok(content);
     } catch (MalformedMessageException malformed) {
-      return invalid("cannot be decoded: " + malformed.getMessage());
+      return invalid(
+          "cannot be decoded: "
+              + malformed.getMessage()
+              + "; use the command of the ring's version");
     }
   }
 

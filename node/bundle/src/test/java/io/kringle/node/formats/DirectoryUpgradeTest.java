@@ -23,6 +23,7 @@ import io.kringle.ring.Id;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,6 +137,21 @@ final class DirectoryUpgradeTest {
     stateFormat(label);
 
     assertRefused(cause, detail);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void waitsForRecordsWhoseDiskIsNotMounted(boolean hasMountPoint) throws IOException {
+    Path records = Fixtures.unpack(1, data).resolve("records");
+    Path disk = Files.move(records, other.resolve("records"));
+    if (hasMountPoint) {
+      Files.createDirectory(records);
+    }
+
+    assertRefused("'records' is missing or empty", "Mount its disk");
+
+    Files.move(disk, records, StandardCopyOption.REPLACE_EXISTING);
+    assertThat(upgrade(data).upgradedFrom()).hasValue(1);
   }
 
   @Test

@@ -89,11 +89,25 @@ public final class DirectoryUpgrade {
     if (!marker.isUpgrading() && ofRecords.isPresent() && marker.format() == Release.FORMAT) {
       return;
     }
-    if (!directory.holdsRecords()) {
+    boolean isEmpty = !directory.holdsRecords() || !hasFiles(directory.records());
+    if (isEmpty && isEarlierMember(marker) && config.persistsRecords()) {
+      // A new label would be wrong for the records of a disk that is mounted later.
+      throw ApiFailures.cannotStart(
+          ("the data directory %s was written by Kringle 0.6.0, but 'records' is missing or empty."
+                  + " Mount its disk, or, if the records are lost and the other nodes are intact,"
+                  + " move identity.json away, and the node rejoins as a new member")
+              .formatted(directory.path()));
+    }
+    if (isEmpty) {
       directory.mark(marker.finished());
     } else if (config.persistsRecords()) {
       upgradeRecords(marker);
     }
+  }
+
+  private boolean isEarlierMember(FormatMarker marker) {
+    return (marker.format() < Release.FORMAT || marker.isUpgrading())
+        && directory.identity().ringId().isPresent();
   }
 
   private void upgradeRecords(FormatMarker marker) throws IOException {
@@ -106,11 +120,11 @@ public final class DirectoryUpgrade {
       }
       return;
     }
-    if (metas.isEmpty() && hasFiles(directory.records())) {
+    if (metas.isEmpty()) {
       throw damaged("its metadata cannot be read");
     }
     Format1Migration migration = new Format1Migration(new KryoCodec(Schemas.all()), BATCH_BYTES);
-    boolean isFormat1 = migration.isNeeded(metas.orElse(List.of()));
+    boolean isFormat1 = migration.isNeeded(metas.orElseThrow());
     if (!marker.isUpgrading()) {
       if (isFormat1 && marker.format() != 1) {
         throw mixed(marker, "format 1");
@@ -119,6 +133,8 @@ public final class DirectoryUpgrade {
         check(migration);
       }
       directory.mark(FormatMarker.upgradingFrom(isFormat1 ? 1 : 2));
+    } else {
+      LOG.info("continuing the upgrade of the data directory {}", directory.path());
     }
     if (isFormat1) {
       try (BlockingStorage storage = BlockingStorage.open(config, directory.records())) {
