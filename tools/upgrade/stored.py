@@ -289,7 +289,7 @@ class Consumers(TopicKind):
 
         self.call('PUT', f'/v1/topics/{topic}/retention?backlog-bytes=1')
         await_true(is_backlog_full, f'{topic} to keep the messages of its idle consumer')
-        self.call('PUT', f'/v1/topics/{topic}/retention')
+        self.call('PUT', f'/v1/topics/{topic}/retention?backlog-bytes={1 << 30}')
 
     def resume(self, build: Build) -> None:
         for kind in self.CONSUMERS:

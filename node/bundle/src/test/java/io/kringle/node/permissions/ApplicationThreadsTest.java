@@ -47,9 +47,8 @@ class ApplicationThreadsTest {
       EntityRef.ask KringleService.call KringleSaga.start KringleCache.get KringleCache.getAsync
       KringleMap.get KringleMap.getEntry KringleMap.getStale KringleMap.getAll KringleMap.scan
       KringleMap.update KringleMap.forEach KringleStore.forEach Kringle.metrics
-      KringleBlobs.get KringleBlobs.pin KringleBlobs.put KringleCache.lookUp
-      TaskWorker.ended
-      KringleMap.getEach StoreWatch.ended
+      KringleBlobs.get KringleBlobs.pin KringleBlobs.put KringleCache.lookUp KringleMap.getEach
+      TaskWorker.ended StoreWatch.ended TopicSubscription.ended GroupMembership.ended
       """;
 
   private static final Map<String, Disk> DISKS = new HashMap<>();
@@ -155,6 +154,13 @@ class ApplicationThreadsTest {
   }
 
   private static void listenToMessages() {
+    var cancelled = finish(client.topics().subscribe("ending", _ -> {}));
+    var left = finish(client.topics().join("ending", "all", _ -> {}, GroupOptions.DEFAULT));
+    var ends = List.of(cancelled.ended(), left.ended());
+    finish(cancelled.cancel());
+    finish(left.leave());
+    ends.forEach(ApplicationThreadsTest::finish);
+
     KringleTopic<String> topic = client.topics().topic("news", String.class);
     var subscription = finish(topic.subscribe((text, message) -> {}, SubscribeOptions.DEFAULT));
     var membership = finish(topic.join("g", (text, message) -> {}, GroupOptions.DEFAULT));
