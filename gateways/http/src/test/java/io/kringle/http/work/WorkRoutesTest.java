@@ -82,12 +82,22 @@ final class WorkRoutesTest {
     List<WorkDispatcher.Result> results = List.of(submit(), submit(), submit());
     assertThat(stream.drain()).isEqualTo("<1><2>");
 
-    post("/2", "eleven char").assertProblem(413, "10 bytes");
     assertThat(post("/2", "done").status()).isEqualTo(204);
     post("/2", "again").assertProblem(404, "no caller is waiting");
 
     assertThat(results.get(1).getNow(null)).asString(UTF_8).isEqualTo("done");
     assertThat(stream.drain()).isEqualTo("<3>");
+  }
+
+  @Test
+  void oversizedResultFailsItsTask() {
+    open(true, "");
+    CompletableFuture<byte[]> result = submit();
+
+    post("/1", "eleven char").assertProblem(413, "10 bytes");
+
+    assertThat(failureOf(result)).hasMessageContaining("10 bytes");
+    post("/1", "done").assertProblem(404, "no caller is waiting");
   }
 
   @Test
