@@ -278,7 +278,9 @@ def tasks_succeed_retry_or_die_as_their_handler_says(t):
         return {"large": "x" * 70_000, "odd": UNENCODABLE}.get(task.value, task.headers)
 
     ids = [tasks.enqueue(value, unique=value, headers={"a": "b"}) for value in ("early", "hopeless", "large", "odd")]
-    equal(tasks.enqueue("again", unique="early"), ids[0])
+    equal(tasks.enqueue("early", unique="early"), ids[0])
+    with raises("InvalidError", "already used for a different request"):
+        tasks.enqueue("again", unique="early")
     tasks.work(run, concurrency=4)
     early, hopeless, large, odd = (_ended(tasks, each) for each in ids)
     equal([early["state"], early["attempt"], early["result"]], ["done", 2, b'{"a":"b"}'])

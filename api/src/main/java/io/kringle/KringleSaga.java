@@ -32,9 +32,9 @@ public interface KringleSaga<T> {
    * @param id 1 to {@value KringleSagas#MAX_NAME_BYTES} bytes of UTF-8
    * @param input at most {@link KringleSagas#MAX_INPUT_BYTES} when serialized
    * @return true if this call started the saga, once a majority of the replicas has stored it;
-   *     false if it existed. Fails with {@code REFUSED} if the existing saga's input is neither the
-   *     same bytes nor an equal object, with {@code INVALID} if this node's definition cannot read
-   *     the input, and with {@code OVERLOADED} at {@code kringle.sagas.max-unfinished}
+   *     false if it existed. Fails with {@code INVALID} if the existing saga's input is neither the
+   *     same bytes nor an equal object, or if this node's definition cannot read the input; and
+   *     with {@code OVERLOADED} at {@code kringle.sagas.max-unfinished}
    */
   default KringleFuture<Boolean> start(String id, T input) {
     return start(id, input, Headers.NONE);
@@ -70,8 +70,8 @@ public interface KringleSaga<T> {
   KringleFuture<List<SagaStatus>> list(Set<SagaState> states, String after, int limit);
 
   /**
-   * Counts the sagas in each state. Finished sagas count while they are retained ({@code
-   * kringle.sagas.retention}). The cost does not depend on the number of sagas.
+   * Counts the sagas in each state. Finished sagas count while they are retained, up to {@code
+   * kringle.sagas.max-retained}. The cost does not depend on the number of sagas.
    *
    * @return an unmodifiable map with an entry for every state
    */

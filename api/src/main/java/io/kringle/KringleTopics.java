@@ -121,7 +121,8 @@ public interface KringleTopics {
    *
    * @param key the deduplication key, 1 to 256 characters without an unpaired surrogate; otherwise
    *     the stage fails with {@code INVALID}
-   * @param payload the content, which is not compared with that of the earlier message
+   * @param payload the content. If the earlier message has another, the stage fails with {@code
+   *     INVALID}
    * @return the result for the message with this key, whether new or earlier
    */
   default KringleFuture<PublishResult> publishOnce(String topic, String key, byte[] payload) {

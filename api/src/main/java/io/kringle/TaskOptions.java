@@ -12,8 +12,9 @@ import java.util.Optional;
  * @param at the earliest start time, by the clock of the node that leads the task's partition;
  *     cannot be combined with a delay
  * @param unique a deduplication key of 1 to 256 characters. The queue keeps only the first task
- *     enqueued with this key. The key stays taken as long as the queue retains that task or its
- *     outcome, and for at least two minutes, unless the task is cancelled or dead
+ *     enqueued with this key. The key stays taken until {@code kringle.tasks.retention} after that
+ *     task is done, unless it is cancelled, expired or dead. Meanwhile a task with the key and
+ *     another body fails with {@code INVALID}
  * @param tenant the tenant that owns the task; at most 256 characters. Tenants are served
  *     round-robin, regardless of how many tasks each has
  * @param priority from 0 (highest) to 3. While all are waiting, tasks of priorities 0, 1, 2 and 3

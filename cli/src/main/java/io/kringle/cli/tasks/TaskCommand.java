@@ -156,7 +156,7 @@ public final class TaskCommand {
         paramLabel = "KEY",
         description =
             "Unique key of the task: it is not added if the queue already has a task with this"
-                + " key.")
+                + " key, and fails if that task has another body.")
     private Optional<String> unique = Optional.empty();
 
     @Override

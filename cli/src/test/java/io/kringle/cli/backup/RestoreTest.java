@@ -186,7 +186,8 @@ final class RestoreTest {
     new SimulatedEndpoint(restored).restore(backup(original));
 
     Kringle after = restored.node(2);
-    assertThat(after.topics().publishOnce("news", "fifth", new byte[0]).await().sequence())
+    assertThat(
+            after.topics().publishOnce("news", "fifth", "new".getBytes(UTF_8)).await().sequence())
         .isEqualTo(5);
     assertThat(after.topics().publish("news", "newer").await().sequence()).isEqualTo(6);
     List<Long> resumed = new CopyOnWriteArrayList<>();

@@ -2,6 +2,7 @@ package io.kringle.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,6 +10,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.DurableEntity;
 import io.kringle.EntityType;
 import io.kringle.Kringle;
+import io.kringle.KringleTopics;
+import io.kringle.common.Bytes;
 import io.kringle.common.RequestKey;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.http.route.IdempotencyKey;
@@ -234,11 +237,14 @@ final class AnyNodeHttpTest {
   }
 
   @Test
-  void javaGetsTheFirstResultOfAKeyWhateverItsPayload() {
+  void javaSharesItsKeysWithHttp() {
     once("k", "POST /v1/topics/shared", "one");
+    KringleTopics topics = NODES.get(0).topics();
 
-    assertThat(NODES.get(0).topics().publishOnce("shared", "k", new byte[1]).await().sequence())
+    assertThat(topics.publishOnce("shared", "k", Bytes.utf8("one").array()).await().sequence())
         .isEqualTo(1);
+    assertThatThrownBy(topics.publishOnce("shared", "k", new byte[1])::await)
+        .hasMessageContaining(RequestKey.REUSED);
   }
 
   @Test

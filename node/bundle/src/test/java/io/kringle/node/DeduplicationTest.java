@@ -3,13 +3,18 @@ package io.kringle.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.EnqueuedTask;
 import io.kringle.Headers;
 import io.kringle.Kringle;
+import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleQueue;
+import io.kringle.KringleTopic;
 import io.kringle.KringleTopics;
 import io.kringle.Retention;
 import io.kringle.TaskOptions;
+import io.kringle.TaskRequest;
+import io.kringle.common.RequestKey;
 import io.kringle.node.spi.OutboxReceivers;
 import io.kringle.replication.OutboxPosition;
 import io.kringle.ring.Id;
@@ -31,7 +36,12 @@ final class DeduplicationTest {
   private static final byte[] BODY = {1};
 
   private final SimulatedRing<Kringle> ring =
-      SimulatedRing.builder().nodes(3).set("tasks.max-retained", 10).inlineHandlers().start();
+      SimulatedRing.builder()
+          .nodes(3)
+          .set("tasks.max-retained", 10)
+          .set("tasks.retention", "20m")
+          .inlineHandlers()
+          .start();
 
   @AfterEach
   void close() {
@@ -44,6 +54,12 @@ final class DeduplicationTest {
 
   private KringleQueue<byte[]> queue() {
     return ring.node(0).tasks().queue(NAME, byte[].class);
+  }
+
+  private static void assertReused(KringleFuture<?> result) {
+    assertThatThrownBy(result::await)
+        .hasFieldOrPropertyWithValue("kind", KringleException.Kind.INVALID)
+        .hasMessageContaining(RequestKey.REUSED);
   }
 
   private void publishOthers() {
@@ -60,6 +76,17 @@ final class DeduplicationTest {
     ring.run(Duration.ofSeconds(30));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2_000_000})
+  void topicRejectsUsedKeyWithAnotherMessage(int size) {
+    KringleTopic<String> topic = topics().topic(NAME, String.class);
+    long first = topic.publishOnce("key", "a".repeat(size)).await().sequence();
+
+    assertReused(topic.publishOnce("key", "b".repeat(size)));
+    assertReused(topics().publishOnce(NAME, "key", BODY));
+    assertThat(topic.publishOnce("key", "a".repeat(size)).await().sequence()).isEqualTo(first);
+  }
+
   @Test
   void topicRemembersAKeyForTwoMinutesAfterItsMessageIsTrimmed() {
     long first = topics().publishOnce(NAME, "key", BODY).await().sequence();
@@ -74,19 +101,38 @@ final class DeduplicationTest {
   }
 
   @Test
-  void queueRemembersAKeyForTwoMinutesAfterItsOutcomeIsEvicted() {
+  void queueRemembersAKeyForTheRetentionAfterItsOutcomeIsEvicted() {
     TaskOptions unique = TaskOptions.DEFAULT.unique("key");
     queue().work((task, run) -> {}, 1);
     String first = queue().enqueue(BODY, unique).await().id();
     IntStream.range(0, 50).forEach(i -> queue().enqueue(BODY).await());
-    ring.run(Duration.ofSeconds(80));
+    ring.run(Duration.ofMinutes(18));
     assertThat(queue().find(first).await()).isEmpty();
     restartAll();
 
     assertThat(queue().enqueue(BODY, unique).await().id()).isEqualTo(first);
+    assertReused(queue().enqueue(new byte[2], unique));
 
     ring.run(Duration.ofMinutes(12));
     assertThat(queue().enqueue(BODY, unique).await().isNew()).isTrue();
+  }
+
+  @Test
+  void uniqueKeyWithAnotherBodyFailsOnlyItsOwnTask() {
+    TaskOptions unique = TaskOptions.DEFAULT.unique("key");
+
+    List<KringleFuture<EnqueuedTask>> results =
+        queue()
+            .enqueueAll(
+                List.of(
+                    new TaskRequest<>(BODY, unique),
+                    new TaskRequest<>(new byte[2], unique),
+                    new TaskRequest<>(BODY, unique.headers(Headers.of("retry", "1")))));
+
+    assertReused(results.get(1));
+    assertThat(results.get(2).await())
+        .isEqualTo(new EnqueuedTask(results.get(0).await().id(), false));
+    assertThat(queue().status().await().waiting()).isOne();
   }
 
   private static KringleFuture<?> send(

@@ -10,7 +10,6 @@ import io.kringle.http.route.Request;
 import io.kringle.http.route.RequestJson;
 import io.kringle.http.route.Responses;
 import io.kringle.http.server.Response;
-import io.kringle.pubsub.KeyedPublications;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -72,10 +71,7 @@ final class MessageBatches {
   static CompletionStage<PublishResult> publishOne(
       Request request, String topic, Optional<String> key, byte[] payload, Headers headers) {
     return key.isPresent()
-        ? request
-            .node()
-            .feature(KeyedPublications.class)
-            .publishChecked(topic, key.get(), payload, headers)
+        ? request.node().topics().publishOnce(topic, key.get(), payload, headers)
         : request.node().topics().publish(topic, payload, headers);
   }
 

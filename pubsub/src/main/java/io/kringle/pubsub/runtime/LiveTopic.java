@@ -41,8 +41,11 @@ final class LiveTopic<M> implements KringleTopic<M> {
   public KringleFuture<PublishResult> publishOnce(String key, M message, Headers headers) {
     return topics
         .calls()
-        .validating(
-            () -> topics.publish(name, Optional.of(Arguments.key(key)), write(message), headers));
+        .validating(() -> {
+          Objects.requireNonNull(message, "the message is null");
+          Bytes payload = Bytes.of(messages.writeStable(message));
+          return topics.publish(name, Optional.of(Arguments.key(key)), payload, headers);
+        });
   }
 
   private Bytes write(M message) {

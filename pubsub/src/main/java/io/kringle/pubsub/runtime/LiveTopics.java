@@ -35,7 +35,6 @@ import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.node.spi.observe.ApiOperation;
 import io.kringle.pubsub.GroupName;
-import io.kringle.pubsub.KeyedPublications;
 import io.kringle.pubsub.TopicListing;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.IndexMessage;
@@ -60,7 +59,7 @@ import java.util.stream.Stream;
 /** Implements {@link KringleTopics} by passing each call to the node's event loop. */
 record LiveTopics(
     CallQueue calls, Handlers handlers, PayloadTypes types, Set<LiveConsumer> consumers)
-    implements KringleTopics, TopicListing, KeyedPublications, OutboxReceivers.Topics {
+    implements KringleTopics, TopicListing, OutboxReceivers.Topics {
   private static final Lane PUBLICATIONS = Lane.of("publish");
 
   LiveTopics(CallQueue calls, Handlers handlers, PayloadTypes types) {
@@ -114,25 +113,10 @@ record LiveTopics(
         () -> publish(topic, Optional.of(Arguments.key(key)), Arguments.copy(payload), headers));
   }
 
-  @Override
-  public KringleFuture<PublishResult> publishChecked(
-      String topic, String key, byte[] payload, Headers headers) {
-    return calls.validating(() ->
-        publish(
-            topic,
-            Optional.of(Arguments.key(key)),
-            RequestKey.fingerprintOf(payload),
-            Arguments.copy(payload),
-            headers));
-  }
-
   KringleFuture<PublishResult> publish(
       String topic, Optional<String> once, Bytes payload, Headers headers) {
-    return publish(topic, once, RequestKey.UNCHECKED, payload, headers);
-  }
-
-  private KringleFuture<PublishResult> publish(
-      String topic, Optional<String> once, long fingerprint, Bytes payload, Headers headers) {
+    long fingerprint =
+        once.isPresent() ? RequestKey.fingerprintOf(payload.array()) : RequestKey.UNCHECKED;
     Arguments.topic(topic);
     once.ifPresent(key -> Names.checkEncodable("the key of a message", key));
     return send(

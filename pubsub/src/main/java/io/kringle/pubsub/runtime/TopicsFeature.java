@@ -12,7 +12,6 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.OutboxReceivers;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.pubsub.KeyedPublications;
 import io.kringle.pubsub.TopicListing;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.TopicWireNumbers;
@@ -51,8 +50,7 @@ public final class TopicsFeature implements Feature {
 
   @Override
   public List<Class<?>> onDemandApis() {
-    return List.of(
-        KringleTopics.class, TopicListing.class, KeyedPublications.class, KringleBroadcasts.class);
+    return List.of(KringleTopics.class, TopicListing.class, KringleBroadcasts.class);
   }
 
   @Override
@@ -90,8 +88,6 @@ public final class TopicsFeature implements Feature {
           KringleTopics.class,
           topics,
           TopicListing.class,
-          topics,
-          KeyedPublications.class,
           topics,
           OutboxReceivers.Topics.class,
           topics,

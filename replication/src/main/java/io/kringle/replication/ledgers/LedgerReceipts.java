@@ -68,13 +68,17 @@ final class LedgerReceipts {
     private final Id id;
     private final Map<String, LedgerItems.Receipt> staged = new LinkedHashMap<>();
 
+    /** Spares {@link #admit} the read of {@link #isReused}. */
+    private final Map<String, Optional<LedgerItems.Receipt>> read = new LinkedHashMap<>();
+
     private Draft(Add add, Id id) {
       this.add = add;
       this.id = id;
     }
 
     private Optional<LedgerItems.Receipt> find(String row) {
-      return Optional.ofNullable(staged.get(row)).or(() -> proposed.receipt(id, row));
+      return Optional.ofNullable(staged.get(row))
+          .or(() -> read.computeIfAbsent(row, key -> proposed.receipt(id, key)));
     }
 
     /** Returns whether an item has the idempotency key of an item with another payload. */

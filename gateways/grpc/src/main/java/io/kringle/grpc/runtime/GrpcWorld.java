@@ -12,6 +12,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.kringle.Kringle;
+import io.kringle.common.RequestKey;
 import io.kringle.common.io.ConnectionFailures;
 import io.kringle.common.io.Logs;
 import io.kringle.grpc.Flood;
@@ -221,7 +222,12 @@ final class GrpcWorld implements MeshWorld {
   public void publish(Flood flood, Consumer<Boolean> done) {
     FloodMesh.of(node)
         .flood(flood)
-        .whenCompleteAsync((result, failure) -> done.accept(failure == null), loop);
+        .whenCompleteAsync((result, failure) -> done.accept(isInTopic(failure)), loop);
+  }
+
+  /** The copies of a flood have one key, but may differ in their source or deadline. */
+  private static boolean isInTopic(@Nullable Throwable failure) {
+    return failure == null || String.valueOf(failure.getMessage()).contains(RequestKey.REUSED);
   }
 
   @Override

@@ -69,7 +69,7 @@ public final class SagaRoutes implements RouteProvider {
             .returns(SagaJson.SagaList.class)
             .to(SagaRoutes::list),
         put("startSaga", SagaPaths.SAGA, PUBLISH, "starts a [saga](#sagas), unless its id is taken")
-            .statuses(200, 201, 409, 413, 415)
+            .statuses(200, 201, 413, 415)
             .messageHeaders()
             .accepts(Body.BYTES)
             .returns(Body.json(SagaJson.Started.class), 200, 201)
@@ -136,9 +136,7 @@ public final class SagaRoutes implements RouteProvider {
   private static CompletionStage<Response> start(Request request, String name, String id) {
     Headers headers = request.messageHeaders();
     return request
-        .read(
-            KringleSagas.MAX_INPUT_BYTES,
-            input -> conflicting(saga(request, name).start(id, input, headers)))
+        .read(KringleSagas.MAX_INPUT_BYTES, input -> saga(request, name).start(id, input, headers))
         .thenApply(isNew -> json(isNew ? 201 : 200, new SagaJson.Started(name, id, isNew)));
   }
 

@@ -62,7 +62,7 @@ final class SagaLeader implements ServiceState {
     this.finished = finished;
     this.expiry = new Alarm(context, this::expire);
     this.loader = context.newLoader();
-    this.table = new SagaTable(context.items(), config);
+    this.table = new SagaTable(context, config);
   }
 
   /** Resumes the stored sagas, one per millisecond so that they do not flood their queues. */
@@ -239,7 +239,7 @@ final class SagaLeader implements ServiceState {
   private void removeOldest(int count) {
     if (count > 0
         && loader.isLoaded(() -> table.prefetchOldest(count), () -> removeOldest(count))) {
-      table.removeOldest(count);
+      table.removeOldest(count, now());
     }
   }
 
@@ -312,6 +312,9 @@ final class SagaLeader implements ServiceState {
 
   static void prefetchSaga(LeaderRequest<?> request, ItemPrefetcher items) {
     sagaOf(request).ifPresent(id -> SagaTable.prefetch(id, items));
+    if (request instanceof SagaMessage.StartSaga start) {
+      SagaTable.prefetchEarlier(start.id(), items);
+    }
   }
 
   /** Returns the id of the one saga that a request concerns. */
@@ -329,7 +332,12 @@ final class SagaLeader implements ServiceState {
 
   @Override
   public boolean isIdle() {
-    return table.isEmpty();
+    return table.isEmpty() && !table.earlier.isSweeping();
+  }
+
+  @Override
+  public void sweep() {
+    table.earlier.sweep();
   }
 
   /** Ages and retention go by the arc's clock. */

@@ -8,8 +8,11 @@ import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.CollectionView.WriteBatch;
+import io.kringle.replication.service.ExpiringKeys;
+import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.StoredItems;
 import io.kringle.sagas.SagasConfig;
+import io.kringle.sagas.messages.PlannedStep;
 import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaMessage.SagaAck;
 import io.kringle.sagas.messages.SagaMessage.SagaPayload;
@@ -25,14 +28,17 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Stores the progress of all sagas that share a definition, indexes them by state, and removes
- * finished ones. Reads include uncommitted changes.
+ * finished ones. Beyond {@code sagas.max-retained}, the oldest leave the index, and are found only
+ * by their ids for the rest of the retention. Reads include uncommitted changes.
  */
 final class SagaTable {
   private static final String RECORD = "s";
   private static final String PAYLOAD = "p";
+  private static final String EARLIER = "x";
 
   /** Names the input among the payloads of a saga; no step has this name. */
   private static final String INPUT = "";
@@ -46,6 +52,10 @@ final class SagaTable {
   private static final int INDEX_BYTES = 72;
 
   final CollectionView items;
+
+  /** The finished sagas that have left the index. If an id is in both, the index counts. */
+  final ExpiringKeys<SagaRecord> earlier;
+
   private final SagasConfig config;
   private final NavigableMap<String, SagaState> states = new TreeMap<>();
   private final Map<SagaState, Integer> counts = new EnumMap<>(SagaState.class);
@@ -58,9 +68,16 @@ final class SagaTable {
 
   private record Finished(String id, long at) {}
 
-  SagaTable(CollectionView items, SagasConfig config) {
-    this.items = items;
+  SagaTable(ServiceContext context, SagasConfig config) {
+    this.items = context.items();
     this.config = config;
+    earlier =
+        new ExpiringKeys<>(
+            context,
+            EARLIER,
+            SagaRecord.class,
+            saga -> saga.changedAt() + config.retention().toMillis() - 1,
+            (key, saga) -> states.containsKey(saga.id()) ? List.of() : payloadKeys(saga));
   }
 
   /** Builds the index from the stored sagas, and returns the active ones. */
@@ -95,12 +112,28 @@ final class SagaTable {
   /** Removes the sagas whose input is lost, and the payloads of lost sagas. */
   static void mend(IncompleteItems items) {
     items.retain(RECORD, id -> items.has(PAYLOAD + id + "/" + INPUT));
-    items.retain(PAYLOAD, rest -> items.has(RECORD + rest.substring(0, rest.indexOf('/'))));
+    items.retain(EARLIER, id -> items.has(PAYLOAD + id + "/" + INPUT));
+    items.retain(
+        PAYLOAD,
+        rest -> {
+          String id = rest.substring(0, rest.indexOf('/'));
+          return items.has(RECORD + id) || items.has(EARLIER + id);
+        });
   }
 
   /** Ids are in hexadecimal, so that keys have the same order in UTF-8 and in UTF-16. */
   private static String key(String prefix, String id) {
-    return prefix + HexFormat.of().formatHex(Bytes.utf8(id).array());
+    return prefix + hex(id);
+  }
+
+  private static String hex(String id) {
+    return HexFormat.of().formatHex(Bytes.utf8(id).array());
+  }
+
+  private static List<String> payloadKeys(SagaRecord saga) {
+    return Stream.concat(Stream.of(INPUT), saga.plan().stream().map(PlannedStep::name))
+        .map(step -> payloadKey(saga.id(), step))
+        .toList();
   }
 
   private static String payloadKey(String id, String step) {
@@ -129,7 +162,9 @@ final class SagaTable {
   }
 
   Optional<SagaRecord> find(String id) {
-    return items.find(SagaRecord.class, key(RECORD, id));
+    return states.containsKey(id)
+        ? items.find(SagaRecord.class, key(RECORD, id))
+        : earlier.find(hex(id));
   }
 
   /** Makes the dry run of {@link #load}. */
@@ -141,6 +176,11 @@ final class SagaTable {
   static void prefetch(String id, ItemPrefetcher items) {
     items.item(key(RECORD, id));
     items.item(payloadKey(id, INPUT));
+  }
+
+  /** Names the record that a saga has once it has left the index. */
+  static void prefetchEarlier(String id, ItemPrefetcher items) {
+    items.item(key(EARLIER, id));
   }
 
   /** Names the results of a saga's steps, once its record is in memory. */
@@ -182,7 +222,9 @@ final class SagaTable {
 
   /** Returns a batch that stores the input of a new saga. */
   WriteBatch withInput(String id, Bytes input) {
-    WriteBatch draft = withResult(id, INPUT, input);
+    WriteBatch draft = items.batch();
+    earlier.remove(draft, hex(id));
+    draft.put(payloadKey(id, INPUT), new SagaPayload(input));
     draft.markAddsData();
     return draft;
   }
@@ -228,9 +270,7 @@ final class SagaTable {
   int expired(long now) {
     int count = 0;
     for (Finished oldest : finished) {
-      boolean isExpired =
-          finished.size() - count > config.maxRetained()
-              || now - oldest.at() >= config.retention().toMillis();
+      boolean isExpired = finished.size() - count > config.maxRetained() || isOld(oldest, now);
       if (!isExpired || count == MAX_REMOVALS) {
         break;
       }
@@ -239,13 +279,20 @@ final class SagaTable {
     return count;
   }
 
+  private boolean isOld(Finished saga, long now) {
+    return now - saga.at() >= config.retention().toMillis();
+  }
+
   /** Makes the dry run of {@link #removeOldest}. */
   void prefetchOldest(int count) {
     finished.stream().limit(count).forEach(oldest -> find(oldest.id()));
   }
 
-  /** Removes the sagas that finished first, as many of {@code count} as fit into one batch. */
-  void removeOldest(int count) {
+  /**
+   * Removes the sagas that finished first from the index, as many of {@code count} as fit into one
+   * batch. Those that are not too old move to {@link #earlier}.
+   */
+  void removeOldest(int count, long now) {
     WriteBatch draft = items.batch();
     int removed = 0;
     for (Finished oldest : finished) {
@@ -253,10 +300,14 @@ final class SagaTable {
         break;
       }
       draft.remove(key(RECORD, oldest.id()));
-      draft.remove(payloadKey(oldest.id(), INPUT));
       find(oldest.id())
-          .ifPresent(saga ->
-              saga.plan().forEach(step -> draft.remove(payloadKey(saga.id(), step.name()))));
+          .ifPresent(saga -> {
+            if (isOld(oldest, now)) {
+              payloadKeys(saga).forEach(draft::remove);
+            } else {
+              earlier.put(draft, hex(saga.id()), saga);
+            }
+          });
       removed++;
     }
     if (removed > 0 && items.change(draft).isEmpty()) {

@@ -9,6 +9,7 @@ import io.kringle.SagaState;
 import io.kringle.SagaStatus;
 import io.kringle.TaskOptions;
 import io.kringle.common.Bytes;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
@@ -89,8 +90,8 @@ record LiveSaga<T>(
   }
 
   /**
-   * Accepts a refused start whose input equals the stored one. The leader compares bytes, but the
-   * order of a map or set differs between processes.
+   * Accepts a refused start whose input equals the stored one, and names the reuse of its id
+   * otherwise. The leader compares bytes, but the order of a map or set differs between processes.
    */
   private CompletionStage<Boolean> unlessRepeated(
       Throwable failure, String id, PayloadType<?> reader, Bytes input) {
@@ -102,11 +103,19 @@ record LiveSaga<T>(
         find(id),
         found ->
             found
-                    .flatMap(SagaStatus::input)
-                    .filter(stored -> areEqual(reader, stored, input.array()))
-                    .isPresent()
-                ? CompletableFuture.completedFuture(false)
-                : failed);
+                .flatMap(SagaStatus::input)
+                .<CompletionStage<Boolean>>map(stored ->
+                    areEqual(reader, stored, input.array())
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(reused(id)))
+                .orElse(failed));
+  }
+
+  private KringleException reused(String id) {
+    return new KringleException(
+        KringleException.Kind.INVALID,
+        "saga '%s' with id '%s' was started with a different input: %s"
+            .formatted(name, id, RequestKey.REUSED));
   }
 
   /** Also requires the same bytes in some order, because {@code equals} may ignore fields. */

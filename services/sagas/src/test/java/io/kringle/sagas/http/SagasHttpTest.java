@@ -29,7 +29,7 @@ final class SagasHttpTest extends GatewayFixture {
     String saga = "/v1/sagas/trip/a%2F1";
     assertThat(put(saga, "7").statusCode()).isEqualTo(201);
     assertThat(put(saga, "7").statusCode()).isEqualTo(200);
-    assertProblem(put(saga, "8"), 409);
+    assertProblem(put(saga, "8"), 400);
     assertThat(json(get(saga + "?wait=1ms")).path("state").asText()).isEqualTo("running");
     node.sagas()
         .define("trip", Integer.class)

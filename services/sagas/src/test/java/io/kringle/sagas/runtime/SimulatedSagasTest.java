@@ -19,11 +19,15 @@ import io.kringle.SagaDefinition;
 import io.kringle.SagaState;
 import io.kringle.SagaStatus;
 import io.kringle.SagaStatus.StepState;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.replication.ItemCollections;
 import io.kringle.sagas.messages.SagaQueues;
+import io.kringle.sagas.protocol.SagaClient;
 import io.kringle.tasks.messages.QueueMessage;
 import io.kringle.tasks.protocol.support.Partitions;
+import io.kringle.testing.RingInspector;
 import io.kringle.testing.SimulatedMisses;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testing.SimulatedRingBuilder;
@@ -113,7 +117,7 @@ class SimulatedSagasTest {
     assertThat(end.state()).isEqualTo(SagaState.COMPLETED);
     assertThat(end.steps().get(0).result()).contains("{\"row\":7}");
     assertThat(get(trips().start("ada", "ada"))).isFalse();
-    assertFails(trips().start("ada", "bob"), Kind.REFUSED, "different input");
+    assertFails(trips().start("ada", "bob"), Kind.INVALID, RequestKey.REUSED);
     ring.run(MINUTE);
     assertThat(calls).containsExactly("ada Seat[row=7]");
     assertThat(get(ring.node(2).sagas().names())).containsExactly("trip");
@@ -210,7 +214,7 @@ class SimulatedSagasTest {
 
     assertThat(get(start.apply(List.of("ada", "bob")))).isTrue();
     assertThat(get(start.apply(List.of("bob", "ada")))).isFalse();
-    assertFails(start.apply(List.of("aba", "bod")), Kind.REFUSED, "different input");
+    assertFails(start.apply(List.of("aba", "bod")), Kind.INVALID, "different input");
   }
 
   @Test
@@ -373,6 +377,24 @@ class SimulatedSagasTest {
                     counts::add));
     ring.await(() -> !counts.isEmpty(), MINUTE);
     return counts.getFirst().fold(QueueMessage.TaskCounts::dead, failure -> -1L);
+  }
+
+  @Test
+  void idLastsForTheRetentionHoweverManySagasFollow() {
+    start(1, "sagas.max-retained", "1", "sagas.retention", "30m");
+    define(0).step("flight", (input, saga) -> calls.add(input)).register();
+    List.of("a", "b", "c").forEach(this::run);
+    ring.run(MINUTE.multipliedBy(25));
+
+    assertThat(get(trips().start("a", "a"))).isFalse();
+    assertFails(trips().start("a", "other"), Kind.INVALID, RequestKey.REUSED);
+    assertThat(get(trips().outcome("a", MINUTE)).state()).isEqualTo(SagaState.COMPLETED);
+    assertThat(calls).containsExactly("a", "b", "c");
+
+    ring.run(MINUTE.multipliedBy(20));
+    ItemCollections collections = RingInspector.stack(ring, 0).services().collections();
+    assertThat(collections.items(SagaClient.KIND.collection("saga/trip"), "", 1)).isEmpty();
+    assertThat(get(trips().start("a", "other"))).isTrue();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.kringle.tasks.messages;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.common.RequestKey;
 import io.kringle.replication.OutboxPosition;
 import io.kringle.ring.Added;
 import io.kringle.ring.Id;
@@ -218,10 +219,18 @@ public sealed interface TaskItem extends Message {
     }
   }
 
-  /** Refers to the current position of a moved task, or to the task that holds a unique key. */
-  record Pointer(String to) implements TaskItem {
+  /**
+   * Refers to the current position of a moved task, or to the task that holds a unique key.
+   *
+   * @param fingerprint that of the body of a unique key's task
+   */
+  record Pointer(String to, @Added(omitZero = true) long fingerprint) implements TaskItem {
     public Pointer {
       TaskFields.id(to);
+    }
+
+    public Pointer(String to) {
+      this(to, RequestKey.UNCHECKED);
     }
   }
 
@@ -230,7 +239,7 @@ public sealed interface TaskItem extends Message {
     long expires();
   }
 
-  /** Ends the reservation of a unique key whose outcome was evicted soon after it. */
+  /** Ends the reservation of a unique key whose outcome was evicted before its time. */
   record KeyExpiry(long expires) implements TaskItem, Expiring {
     public KeyExpiry {
       Ranges.number("expires", expires);

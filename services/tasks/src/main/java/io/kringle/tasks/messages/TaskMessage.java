@@ -252,6 +252,11 @@ public sealed interface TaskMessage extends Message {
       return delay == 0 && at == 0 && unique.isEmpty() && lane.isEmpty();
     }
 
+    /** Returns the hash that tells a retry from another task with the same unique key. */
+    public long fingerprint() {
+      return RequestKey.fingerprintOf(Envelope.open(body).payload());
+    }
+
     /** Returns the size of the fields whose length the caller chooses. */
     public long bytes() {
       long chars = (long) unique.orElse("").length() + tenant.length() + lane.length();
@@ -301,7 +306,7 @@ public sealed interface TaskMessage extends Message {
     /** Stands for a task that was not added, because its outbox position is stale. */
     public static final Accepted STALE = new Accepted("", false);
 
-    /** The task was not added, because its idempotency key belongs to another request. */
+    /** The task was not added, because its idempotency or unique key belongs to another. */
     public static final Accepted KEY_USED = new Accepted("", true);
 
     public Accepted {

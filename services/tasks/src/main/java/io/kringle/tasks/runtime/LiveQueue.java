@@ -73,8 +73,8 @@ record LiveQueue<T>(
   @Override
   public KringleFuture<EnqueuedTask> enqueue(T task, TaskOptions options) {
     return calls.validating(() -> {
-      Bytes body = Bytes.of(types.write(Objects.requireNonNull(task, "the task is null")));
-      Objects.requireNonNull(options, "the options are null");
+      Objects.requireNonNull(task, "the task is null");
+      Bytes body = write(task, Objects.requireNonNull(options, "the options are null"));
       return send(
           options.headers(),
           headers -> {
@@ -82,6 +82,10 @@ record LiveQueue<T>(
             return (tasks, done) -> tasks.enqueue(name, stored, options, done);
           });
     });
+  }
+
+  private Bytes write(T task, TaskOptions options) {
+    return Bytes.of(options.unique().isPresent() ? types.writeStable(task) : types.write(task));
   }
 
   KringleFuture<EnqueuedTask> enqueue(OutboxPosition position, Bytes body, Headers given) {
@@ -115,7 +119,7 @@ record LiveQueue<T>(
     }
     List<TaskRequest<Bytes>> encoded =
         requests.stream()
-            .map(each -> new TaskRequest<>(Bytes.of(types.write(each.task())), each.options()))
+            .map(each -> new TaskRequest<>(write(each.task(), each.options()), each.options()))
             .toList();
     // If no span starts, the headers come back as they are, and each task keeps its own trace.
     Headers relayed =

@@ -87,7 +87,7 @@ final class ExpiryTest {
         .isEqualTo("task " + other.id() + " now has the same unique key");
     assertThat(fixture.cancel(other.id())).isTrue();
     assertThat(fixture.retry(dead.id())).isTrue();
-    assertThat(fixture.enqueue("c", TaskOptions.DEFAULT.unique("k")).isNew()).isFalse();
+    assertThat(fixture.enqueue("a", TaskOptions.DEFAULT.unique("k")).isNew()).isFalse();
   }
 
   @Test

@@ -85,8 +85,27 @@ final class IncompleteRecoveryTest {
 
     recovered.cluster.collections.recover(PARTITION, left);
 
-    assertThat(IntStream.range(0, TASKS).mapToObj(i -> recovered.enqueue("again", options(i))))
+    assertThat(IntStream.range(0, TASKS).mapToObj(i -> recovered.enqueue("" + i, options(i))))
         .noneMatch(EnqueuedTask::isNew);
+  }
+
+  @Test
+  void keyOfEvictedOutcomeStaysReserved() {
+    NavigableMap<String, Bytes> left = new TreeMap<>(newer);
+    String outcome = left.ceilingKey("e");
+    String key =
+        ((TaskItem.TaskOutcome) recovered.cluster.codec.decode(left.remove(outcome).array()))
+            .unique()
+            .orElseThrow();
+    Bytes expiry = Bytes.of(recovered.cluster.codec.encode(new TaskItem.KeyExpiry(1_000_000)));
+    left.put("x" + key, expiry);
+    left.put("xu-lost", expiry);
+
+    recovered.cluster.collections.recover(PARTITION, left);
+
+    assertThat(recovered.cluster.collections.items(PARTITION))
+        .containsKeys(key, "x" + key)
+        .doesNotContainKey("xu-lost");
   }
 
   @Test
@@ -105,7 +124,7 @@ final class IncompleteRecoveryTest {
         .noneMatch(dead -> mended.containsKey("t" + dead.substring(1)));
     recovered.runs.clear();
     List<EnqueuedTask> added =
-        IntStream.range(0, 2 * TASKS).mapToObj(i -> recovered.enqueue("new", options(i))).toList();
+        IntStream.range(0, 2 * TASKS).mapToObj(i -> recovered.enqueue("" + i, options(i))).toList();
 
     assertThat(recovered.cluster.run(this::isDrained, QueueFixture.LONG)).as("%s", left).isTrue();
     assertThat(added)

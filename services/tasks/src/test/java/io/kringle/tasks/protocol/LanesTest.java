@@ -94,7 +94,7 @@ final class LanesTest {
   void aDeadTaskComesLastWhenItIsRetried() {
     TaskOptions unique = TaskOptions.DEFAULT.unique("x").maxAttempts(1);
     EnqueuedTask bad = fixture.enqueue("bad", unique.lane("a"));
-    assertThat(fixture.enqueue("the same", unique.lane("a")).isNew()).isFalse();
+    assertThat(fixture.enqueue("bad", unique.lane("a")).isNew()).isFalse();
     assertThat(fixture.enqueue("another", unique.lane("b")).isNew()).isTrue();
     String good = enqueue("good", "a");
     fixture.work(

@@ -119,12 +119,12 @@ final class TasksTest {
   @Test
   void uniqueKeyDeduplicatesTasks() {
     EnqueuedTask first = fixture.enqueue("a", TaskOptions.DEFAULT.unique("welcome"));
-    EnqueuedTask second = fixture.enqueue("b", TaskOptions.DEFAULT.unique("welcome"));
+    EnqueuedTask second = fixture.enqueue("a", TaskOptions.DEFAULT.unique("welcome"));
     assertThat(second).isEqualTo(new EnqueuedTask(first.id(), false));
     fixture.work(1, 2, QueueFixture::succeed);
     fixture.awaitRuns(1);
     fixture.cluster.run(QueueFixture.LONG);
-    assertThat(fixture.enqueue("c", TaskOptions.DEFAULT.unique("welcome")).id())
+    assertThat(fixture.enqueue("a", TaskOptions.DEFAULT.unique("welcome")).id())
         .isEqualTo(first.id());
     fixture.cluster.run(QueueFixture.LONG);
     assertThat(fixture.runs).hasSize(1);

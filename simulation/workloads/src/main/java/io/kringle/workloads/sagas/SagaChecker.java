@@ -98,6 +98,15 @@ final class SagaChecker {
     require(saga.starts <= 1, id, "two calls started it");
   }
 
+  boolean isAcknowledged(String id) {
+    return of(id).acknowledgedNanos != Long.MAX_VALUE;
+  }
+
+  /** Records that a start with another input has succeeded. */
+  void reused(String id) {
+    require(!isAcknowledged(id), id, "its id was accepted for another input");
+  }
+
   /** Expects only those of the sagas so far that are in a backup which began at this time. */
   void restoredFrom(long backupNanos, Stream<String> ids) {
     ids.map(this::of)

@@ -17,6 +17,7 @@ import io.kringle.sim.run.Run;
 import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -90,6 +91,12 @@ public final class SagasDriver implements Driver {
 
   private static KringleSaga<String> saga(Application node) {
     return node.kringle().sagas().saga(NAME, String.class);
+  }
+
+  /** Most finished sagas leave the leader's index. */
+  @Override
+  public Map<String, Object> settings() {
+    return Collections.singletonMap("sagas.max-retained", 5);
   }
 
   @Override
@@ -167,7 +174,8 @@ public final class SagasDriver implements Driver {
     if (context.haveFaultsEnded() || (context.isLight() && random.chance(0.8))) {
       return;
     }
-    String id = String.valueOf(started > 0 && random.chance(IS_REPEATED) ? started : ++started);
+    String id =
+        String.valueOf(started > 0 && random.chance(IS_REPEATED) ? repeatedId() : ++started);
     context.follow(
         node,
         "the start of a saga",
@@ -180,10 +188,21 @@ public final class SagasDriver implements Driver {
             context.count(
                 SagaChecker.REFUSED,
                 String.valueOf(failure.getMessage()).contains("sagas.max-unfinished") ? 1 : 0));
+    if (checker.isAcknowledged(id)) {
+      context.follow(
+          node,
+          "a start with another input",
+          saga(node).start(id, "other"),
+          isNew -> checker.reused(id));
+    }
     if (context.now() >= nextOperationNanos) {
       nextOperationNanos = context.now() + OPERATOR_INTERVAL.toNanos();
       listStuck(node, "", stuck -> resolve(node, stuck.id()));
     }
+  }
+
+  private int repeatedId() {
+    return random.chance(0.5) ? started : random.between(1, started);
   }
 
   private void listStuck(Application node, String after, Consumer<SagaStatus> each) {

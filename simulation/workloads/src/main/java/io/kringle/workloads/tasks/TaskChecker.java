@@ -58,11 +58,8 @@ final class TaskChecker {
     final TaskOptions options;
     final long at;
 
-    /** The acknowledged id. For a duplicate unique key, this is the id of the existing task. */
+    /** The acknowledged id. */
     Optional<String> id = Optional.empty();
-
-    /** Whether the id belongs to that existing task. */
-    boolean isOther;
 
     Optional<String> ranAs = Optional.empty();
 
@@ -120,7 +117,9 @@ final class TaskChecker {
   void acknowledged(Added task, EnqueuedTask as) {
     context.count(ADDED);
     task.id = Optional.of(as.id());
-    task.isOther = !as.isNew();
+    if (!as.isNew()) {
+      context.fail(task.body + " was taken for the task " + as.id() + ", which has another body");
+    }
     task.acknowledgedAt = context.now();
   }
 
@@ -263,9 +262,6 @@ final class TaskChecker {
   }
 
   private void check(Added task, TaskStatus status) {
-    if (task.isOther) {
-      return;
-    }
     if (status.state() == TaskState.CANCELLED ? !task.mayBeCancelled : task.isCancelled) {
       context.fail(
           "the final state of %s contradicts the responses to the requests to cancel it: %s"

@@ -45,7 +45,8 @@ final class PlantedEntityBugsTest {
   void findsAStaleActivationThatWritesWithoutACondition() {
     assertThat(violation(write -> write.with(WriteCondition.NONE, write.edit())))
         .get(STRING)
-        .containsPattern("the acknowledged command .* is lost");
+        .containsPattern(
+            "the acknowledged command .* is lost|got another reply when it was repeated");
   }
 
   @Test

@@ -225,7 +225,8 @@ final class CompletionBatch {
     OpenTask task = found.get().reset(now);
     eraseDead(id);
     open++;
-    PartitionKeys.unique(task.task()).ifPresent(key -> draft.put(key, new TaskItem.Pointer(id)));
+    PartitionKeys.unique(task.task())
+        .ifPresent(key -> draft.put(key, new TaskItem.Pointer(id, task.task().fingerprint())));
     if (partition.enterLane(draft, task)) {
       requeue(task, now);
     }
@@ -275,7 +276,7 @@ final class CompletionBatch {
     queued.put(position, task);
   }
 
-  /** Stores an outcome. Only a successful task keeps its unique key, as long as it is retained. */
+  /** Stores an outcome. Only a successful task keeps its unique key, for the retention. */
   private void finish(
       OpenTask task,
       TaskState state,

@@ -42,7 +42,7 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
       Supplier<Accepted> add =
           () -> {
             Accepted result = accept(task, now, draft, waiting);
-            added[0] += result.isNew() ? 1 : 0;
+            added[0] += result.isNew() && !result.equals(Accepted.KEY_USED) ? 1 : 0;
             return result;
           };
       RequestKey key = keys.get(accepted.size());
@@ -88,7 +88,7 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
   private Accepted once(RequestKey key, long now, WriteBatch draft, Supplier<Accepted> add) {
     String item = PartitionKeys.receipt(key);
     Optional<TaskItem.EnqueueReceipt> known =
-        partition.items.find(TaskItem.EnqueueReceipt.class, item, draft);
+        partition.expiring.find(item, draft).map(TaskItem.EnqueueReceipt.class::cast);
     if (known.isPresent()) {
       return known.get().fingerprint() == key.fingerprint()
           ? known.get().result()
@@ -96,7 +96,8 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
     }
     Accepted result = add.get();
     long expires = now + Deduplication.MIN_WINDOW.toMillis();
-    draft.put(item, new TaskItem.EnqueueReceipt(key.fingerprint(), result, expires));
+    partition.expiring.put(
+        draft, item, new TaskItem.EnqueueReceipt(key.fingerprint(), result, expires));
     return result;
   }
 
@@ -131,16 +132,19 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
   private Accepted accept(
       TaskMessage.NewTask task, long now, WriteBatch draft, Map<String, OpenTask> waiting) {
     Optional<String> unique = PartitionKeys.unique(task);
-    Optional<String> earlier =
-        unique.flatMap(key -> partition.items.find(Pointer.class, key, draft)).map(Pointer::to);
+    long fingerprint = unique.isPresent() ? task.fingerprint() : RequestKey.UNCHECKED;
+    Optional<Pointer> earlier =
+        unique.flatMap(key -> partition.items.find(Pointer.class, key, draft));
     if (earlier.isPresent()) {
-      return new Accepted(earlier.get(), false);
+      return RequestKey.differ(earlier.get().fingerprint(), fingerprint)
+          ? Accepted.KEY_USED
+          : new Accepted(earlier.get().to(), false);
     }
     String position = partition.firstPosition(task);
     long due = now + Math.max(0, partition.untilDue(position));
     long expires = task.expireAfter() == 0 ? 0 : due + task.expireAfter();
     OpenTask fresh = OpenTask.fresh(position, task, expires, partition.wallClock());
-    unique.ifPresent(key -> draft.put(key, new Pointer(position)));
+    unique.ifPresent(key -> draft.put(key, new Pointer(position, fingerprint)));
     if (partition.enterLane(draft, fresh)) {
       draft.put(PartitionKeys.TASK + position, fresh);
       waiting.put(position, fresh);

@@ -84,8 +84,9 @@ final class PartitionKeys {
     return task.unique().map(key -> UNIQUE + Id.ofKey(scope + key));
   }
 
+  /** Returns the key of a receipt among the {@link PartitionState#expiring} items. */
   static String receipt(RequestKey key) {
-    return EXPIRING + "k" + key.name();
+    return "k" + key.name();
   }
 
   /** Returns the item key for the cursor of an outbox. */

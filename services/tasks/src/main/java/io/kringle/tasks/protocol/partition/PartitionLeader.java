@@ -64,7 +64,6 @@ public final class PartitionLeader implements ServiceState {
   private final ScheduleRunner schedules;
   private final TaskQueries queries;
   private final BulkJobs jobs;
-  private final ExpirySweep expiry;
   private final TaskExpiry deadlines;
 
   private final Alarm nextTick;
@@ -82,7 +81,6 @@ public final class PartitionLeader implements ServiceState {
     this.queries = new TaskQueries(partition, dispatcher);
     this.schedules = new ScheduleRunner(partition, queries, completer);
     this.jobs = new BulkJobs(partition, completer, this::dispatch);
-    this.expiry = new ExpirySweep(partition);
     this.deadlines = new TaskExpiry(partition, completer);
     deadlines.begin();
     scheduleTick();
@@ -205,12 +203,12 @@ public final class PartitionLeader implements ServiceState {
         && partition.metadata().open() == 0
         && partition.dead.isEmpty()
         && partition.job().isDone()
-        && !expiry.isRunning();
+        && !partition.expiring.isSweeping();
   }
 
   @Override
   public void sweep() {
-    expiry.begin();
+    partition.expiring.sweep();
     completer.evictOld();
     if (partition.isIsolated()) {
       jobs.removeDeadUntil(partition.now() - partition.config.retention().toMillis());
@@ -281,7 +279,10 @@ public final class PartitionLeader implements ServiceState {
         PartitionKeys.unique(task).ifPresent(items::item);
         Lanes.key(task).ifPresent(items::item);
       }
-      enqueue.keysByIndex().values().forEach(key -> items.item(PartitionKeys.receipt(key)));
+      enqueue
+          .keysByIndex()
+          .values()
+          .forEach(key -> items.item(PartitionKeys.EXPIRING + PartitionKeys.receipt(key)));
       enqueue.positions().forEach(each -> items.item(PartitionKeys.sender(each.position())));
     } else if (request instanceof TaskMessage.FindTask find) {
       PartitionKeys.BY_ID.forEach(prefix -> items.item(prefix + find.id()));

@@ -1,6 +1,7 @@
 package io.kringle.tasks.protocol.partition;
 
 import static io.kringle.tasks.protocol.partition.PartitionKeys.CLAIM;
+import static io.kringle.tasks.protocol.partition.PartitionKeys.EXPIRING;
 import static io.kringle.tasks.protocol.partition.PartitionKeys.FOLLOWER;
 import static io.kringle.tasks.protocol.partition.PartitionKeys.FOLLOWER_POINTER;
 import static io.kringle.tasks.protocol.partition.PartitionKeys.LANE;
@@ -47,7 +48,9 @@ final class PartitionMender {
     items.forEach(
         OpenTask.class, FOLLOWER, (rest, task) -> mender.following(FOLLOWER + rest, task));
     items.forEach(
-        TaskOutcome.class, OUTCOME, (id, outcome) -> mender.reserve(outcome.unique(), id));
+        TaskOutcome.class,
+        OUTCOME,
+        (id, outcome) -> mender.reserve(outcome.unique(), new Pointer(id)));
     mender.removeDanglingReferences();
     mender.recount();
   }
@@ -92,11 +95,13 @@ final class PartitionMender {
     open++;
     items.remove(PartitionKeys.DEAD + task.id());
     items.remove(PartitionKeys.DEAD_TASK + task.id());
-    reserve(PartitionKeys.unique(task.task()), task.id());
+    reserve(PartitionKeys.unique(task.task()), new Pointer(task.id(), task.task().fingerprint()));
   }
 
-  private void reserve(Optional<String> unique, String id) {
-    unique.filter(key -> !isReserved(key)).ifPresent(key -> items.put(key, new Pointer(id)));
+  private void reserve(Optional<String> unique, Pointer holder) {
+    // The expiry of an earlier holder would release the key.
+    unique.ifPresent(key -> items.remove(EXPIRING + key));
+    unique.filter(key -> !isReserved(key)).ifPresent(key -> items.put(key, holder));
   }
 
   private boolean isReserved(String unique) {
@@ -138,7 +143,8 @@ final class PartitionMender {
     items.retain(
         CLAIM,
         id -> items.find(Claim.class, CLAIM + id).map(Claim::position).equals(positionOf(id)));
-    items.retain(UNIQUE, key -> isReserved(UNIQUE + key));
+    items.retain(UNIQUE, key -> isReserved(UNIQUE + key) || items.has(EXPIRING + UNIQUE + key));
+    items.retain(EXPIRING + UNIQUE, key -> items.has(UNIQUE + key));
   }
 
   private boolean isHolder(Pointer task) {

@@ -6,6 +6,7 @@ import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.ExpiringKeys;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;
@@ -51,6 +52,10 @@ final class PartitionState implements TenantQueue.Source {
   final FairQueue fairQueue = new FairQueue(this);
   final RunTimeEstimate runTime = new RunTimeEstimate();
   final Lanes lanes;
+
+  /** The idempotency keys, the cursors of outboxes, and the unique keys of evicted outcomes. */
+  final ExpiringKeys<TaskItem.Expiring> expiring;
+
   final DeadTasks dead;
   final WorkerNames workerNames;
 
@@ -117,6 +122,14 @@ final class PartitionState implements TenantQueue.Source {
     this.items = context.items();
     this.discovery = new QueueDiscovery(items, fairQueue, context.newLoader(), onLoaded);
     this.lanes = new Lanes(items);
+    this.expiring =
+        new ExpiringKeys<>(
+            context,
+            PartitionKeys.EXPIRING,
+            TaskItem.Expiring.class,
+            // The partition's clock may be ahead of the collection's.
+            item -> item.expires() - (now() - context.time()),
+            (key, item) -> item instanceof TaskItem.KeyExpiry ? List.of(key) : List.of());
     this.dead = new DeadTasks(context, config.maxDead());
     this.workerNames = new WorkerNames(context.host().identities());
 

@@ -2,7 +2,6 @@ package io.kringle.tasks.protocol.partition;
 
 import static java.util.stream.Collectors.toCollection;
 
-import io.kringle.common.Deduplication;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.tasks.TasksConfig;
@@ -49,10 +48,7 @@ final class RetentionQueue {
   RetentionQueue(PartitionState partition) {
     items = partition.items;
     config = partition.config;
-    keyMillis =
-        partition.isIsolated()
-            ? 0
-            : Math.min(Deduplication.MIN_WINDOW.toMillis(), config.retention().toMillis());
+    keyMillis = partition.isIsolated() ? 0 : config.retention().toMillis();
     loader = partition.context.newLoader();
     load();
   }
@@ -116,7 +112,7 @@ final class RetentionQueue {
     }
   }
 
-  /** A busy queue evicts an outcome within seconds, while its producer may still be retrying. */
+  /** A busy queue evicts an outcome within seconds, but its key must last for the retention. */
   private void release(CollectionView.WriteBatch draft, String unique, long finished, long now) {
     long expires = finished + keyMillis;
     if (expires <= now) {
