@@ -9,6 +9,7 @@ import io.kringle.Schedule;
 import io.kringle.StoreWrite;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
+import io.kringle.TaskWorker;
 import io.kringle.Transaction;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -121,7 +122,11 @@ final class ApiCalls {
     paths.put(api, path);
     for (Method method : methods(api).toList()) {
       Class<?> next = method.getReturnType();
-      if (isApi(next) && !paths.containsKey(next) && arguments(method, "name").isPresent()) {
+      // A worker is no way to an API: obtaining one starts it.
+      if (isApi(next)
+          && next != TaskWorker.class
+          && !paths.containsKey(next)
+          && arguments(method, "name").isPresent()) {
         findPaths(next, Stream.concat(path.stream(), Stream.of(method)).toList());
       }
     }

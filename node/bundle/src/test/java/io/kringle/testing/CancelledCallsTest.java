@@ -22,7 +22,7 @@ final class CancelledCallsTest {
 
   /** The names of reads and waits. */
   private static final String HARMLESS =
-      ".*\\.(get.*|scan.*|count.*|forEach|watch.*|find|list|status|describe|locate|health|metrics"
+      ".*\\.(get.*|lookUp|scan.*|count.*|forEach|watch.*|find|list|status|describe|locate|health|metrics"
           + "|ended|leaveProgress|page|clients|hosts|slowOperations|names|queues|pools|backlog"
           + "|deadLetters|outcome|connect|(try)?[aA]cquire.*)";
 

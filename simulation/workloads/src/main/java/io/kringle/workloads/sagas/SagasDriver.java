@@ -17,7 +17,6 @@ import io.kringle.sim.run.Run;
 import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -69,6 +68,8 @@ public final class SagasDriver implements Driver {
   private static final double HAS_LOW_QUOTA = 0.3;
   private static final int LOW_QUOTA = 6;
 
+  private static final int RETAINED = 5;
+
   private final RingContext context;
   private final SeededRandom random;
   private final SagaChecker checker;
@@ -84,19 +85,16 @@ public final class SagasDriver implements Driver {
     hasLowQuota = !context.isLight() && random.chance(HAS_LOW_QUOTA);
   }
 
+  /** Most finished sagas leave the leader's index. */
   @Override
   public Map<String, Object> settings() {
-    return hasLowQuota ? Map.of("sagas.max-unfinished", LOW_QUOTA) : Map.of();
+    return hasLowQuota
+        ? Map.of("sagas.max-retained", RETAINED, "sagas.max-unfinished", LOW_QUOTA)
+        : Map.of("sagas.max-retained", RETAINED);
   }
 
   private static KringleSaga<String> saga(Application node) {
     return node.kringle().sagas().saga(NAME, String.class);
-  }
-
-  /** Most finished sagas leave the leader's index. */
-  @Override
-  public Map<String, Object> settings() {
-    return Collections.singletonMap("sagas.max-retained", 5);
   }
 
   @Override
