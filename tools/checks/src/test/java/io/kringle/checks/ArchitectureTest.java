@@ -145,7 +145,7 @@ final class ArchitectureTest {
                   "reads a subject's part of the marks or the settings",
                   access -> access.getTarget().getFullName().matches(MEMBERS_OF_SUBJECTS)));
 
-  /** Other modules send and receive the messages of subjects, and use nothing else of them. */
+  /** Other modules send, receive and migrate the messages of subjects, and use nothing else. */
   private static final ArchRule REPLICATION_KEEPS_ITS_INTERNALS =
       noClasses()
           .that()
@@ -153,7 +153,7 @@ final class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .haveNameMatching(
-              "io[.]kringle[.]replication[.](?!messages|protocol|timing|service[.][A-Z])[a-z.]+[.](?!\\w+Message\\b|BackupRows)[A-Z].*");
+              "io[.]kringle[.]replication[.](?!messages|protocol|timing|service[.][A-Z])[a-z.]+[.](?!\\w+Message\\b|BackupRows|SetAsideReplica)[A-Z].*");
 
   private static String[] inReplication(List<String> names) {
     return names.stream()
