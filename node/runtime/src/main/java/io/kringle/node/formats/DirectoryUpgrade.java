@@ -19,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -59,7 +60,7 @@ public final class DirectoryUpgrade {
     } catch (IOException failed) {
       throw failure(directory, failed);
     } catch (UncheckedIOException failed) {
-      throw failure(directory, failed.getCause());
+      throw failure(directory, Objects.requireNonNull(failed.getCause()));
     }
   }
 
@@ -167,7 +168,7 @@ public final class DirectoryUpgrade {
             .orElseThrow(() -> damaged("its write-ahead log is corrupt"))) {
       migration.check(remains, remains.metas());
     } catch (UncheckedIOException unreadable) {
-      throw damaged(FileFailures.explain(unreadable.getCause()));
+      throw damaged(FileFailures.explain(Objects.requireNonNull(unreadable.getCause())));
     }
   }
 
