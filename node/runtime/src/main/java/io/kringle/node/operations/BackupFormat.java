@@ -144,8 +144,10 @@ public final class BackupFormat {
       }
       Matcher header = HEADER.matcher(line);
       if (!header.matches()) {
+        boolean isBeginning =
+            TITLE.startsWith(line.toString()) || HEADER.matcher(line + "\n").matches();
         throw new IllegalArgumentException(
-            next < 0 && header.hitEnd() ? "it is truncated" : "its header is not that of a backup");
+            next < 0 && isBeginning ? "it is truncated" : "its header is not that of a backup");
       }
       upgrade = PageUpgrade.from(Integer.parseInt(header.group(1)));
       digest.update(line.toString().getBytes(StandardCharsets.US_ASCII));
