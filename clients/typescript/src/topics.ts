@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { type Codec, type Content, contentOf, decode, encode, json, reasonOf } from "./codec.js";
+import { type Codec, type Content, contentOf, decode, encode, json } from "./codec.js";
 import { DeclineError, MissedMessagesError, NonRetryableError } from "./errors.js";
 import type { Event, EventStream } from "./events.js";
 import { Feed } from "./feed.js";
@@ -101,20 +101,15 @@ export class Subscription<T> extends Feed<Message<T>> {
 
   /** @internal */
   protected async advance(): Promise<Message<T> | undefined> {
-    try {
-      return await this.#nextMessage();
-    } catch (error) {
-      this.transport.logger.warn(`a subscription has ended: ${reasonOf(error)}`);
-      throw error;
-    }
-  }
-
-  async #nextMessage(): Promise<Message<T> | undefined> {
     this.#acknowledge();
     const event = await this.nextEvent();
     if (!event) return undefined;
     this.position = this.#unacknowledged = event.id;
-    if (event.type === "missed") throw missed(event);
+    if (event.type === "missed") {
+      const gap = missed(event);
+      this.transport.logger.warn(`a stream has ended: ${gap.message}`);
+      throw gap;
+    }
     const next = new Message(this.#codec, event);
     // A later epoch reuses numbers, and its messages may get their time from a clock that is behind.
     const last = event.fields.epoch === this.#epoch ? this.#last : undefined;

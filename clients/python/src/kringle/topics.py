@@ -16,7 +16,7 @@ from ._feed import Feed
 from ._request import Request, duration, message_headers, query, read, segment
 from ._session import Result, Session
 from ._transport import Transport
-from .errors import DeclineError, KringleError, MissedMessagesError, NonRetryableError, _of_gap
+from .errors import DeclineError, MissedMessagesError, NonRetryableError, _of_gap
 from .workers import Delivery, Handler, Job, Rules, Worker, checked
 
 T = TypeVar("T")
@@ -81,13 +81,6 @@ class Subscription(Feed[Message[T]]):
             self._session = Session(self._transport, stream, answers)
 
     async def __anext__(self) -> Message[T]:
-        try:
-            return await self._next_message()
-        except KringleError as failure:
-            log.error("a subscription has ended: %s", failure)
-            raise
-
-    async def _next_message(self) -> Message[T]:
         while True:
             self._acknowledge()
             if not (event := await self._next_event()):
@@ -95,7 +88,9 @@ class Subscription(Feed[Message[T]]):
             self._position = event.fields["id"]
             self._unacknowledged = _sequence(event)
             if event.type == "missed":
-                raise _of_gap(event.json())
+                gap = _of_gap(event.json())
+                log.warning("a stream has ended: %s", gap)
+                raise gap
             message = Message(self._codec, event)
             if not self._is_repeated(message):
                 self._last = message
