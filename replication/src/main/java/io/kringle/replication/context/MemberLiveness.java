@@ -18,7 +18,9 @@ import java.util.function.Predicate;
  */
 public final class MemberLiveness {
   private final RingView ring;
-  private final Map<Id, Death> dead = new TreeMap<>();
+
+  /** Groups may list several incarnations of one id, and each has its own time. */
+  private final Map<Id, Map<Long, Death>> dead = new TreeMap<>();
 
   private record Death(Peer peer, long foundAt) {}
 
@@ -28,15 +30,14 @@ public final class MemberLiveness {
 
   /** Records a death. Finding the same node dead again keeps the time of the first finding. */
   public void markLost(Peer peer, long now) {
-    dead.merge(
-        peer.id(),
-        new Death(peer, now),
-        (known, found) -> Configuration.same(known.peer(), peer) ? known : found);
+    deadSince(peer, now);
   }
 
   /** Returns since when a member that the ring reports as failed has been dead. */
   long deadSince(Peer member, long now) {
-    return dead.computeIfAbsent(member.id(), _ -> new Death(member, now)).foundAt();
+    return dead.computeIfAbsent(member.id(), _ -> new TreeMap<>())
+        .computeIfAbsent(member.incarnation(), _ -> new Death(member, now))
+        .foundAt();
   }
 
   public void markAlive(Peer peer) {
@@ -44,7 +45,8 @@ public final class MemberLiveness {
   }
 
   public void retainOnly(Predicate<Peer> members) {
-    dead.values().removeIf(death -> !members.test(death.peer()));
+    dead.values().forEach(deaths -> deaths.values().removeIf(it -> !members.test(it.peer())));
+    dead.values().removeIf(Map::isEmpty);
   }
 
   /** Whether the ring monitors this member, so that its failure would be detected. */
