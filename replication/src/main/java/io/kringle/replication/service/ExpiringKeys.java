@@ -75,8 +75,8 @@ public final class ExpiringKeys<T extends Message> {
   }
 
   /**
-   * Adds the removal of a stored key to a batch, expired or not. A request that uses the key anew
-   * must call this first, or a sweep would remove the dependents that it stores.
+   * Adds the removal of a stored key to a batch, expired or not. A request that reuses the key must
+   * call this first, or a sweep would remove the dependents that it stores.
    */
   public void remove(WriteBatch batch, String key) {
     context.items().find(type, prefix + key).ifPresent(item -> remove(batch, key, item));
