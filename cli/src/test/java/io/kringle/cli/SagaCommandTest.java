@@ -87,7 +87,7 @@ class SagaCommandTest {
 
       assertThat(run(node, Exit.DONE, "start trip ada 1")).isEqualTo("started");
       assertThat(run(node, Exit.DONE, "start trip ada 1 --json")).contains("\"started\":false");
-      run(node, Exit.FAILED, "start trip ada 2");
+      run(node, Exit.USAGE, "start trip ada 2");
       assertThat(run(node, Exit.DONE, "show trip ada --wait 1m"))
           .contains(
               "trip ada: stuck at hotel, age",
