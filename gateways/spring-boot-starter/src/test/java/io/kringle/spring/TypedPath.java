@@ -31,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 enum TypedPath {
   MAP_PUT("KringleStore.map", "KringleMap.put"),
   MAP_PUT_ALL("KringleMap.putAll"),
+  MAP_PUT_EACH("KringleMap.putEach"),
   MAP_UPDATE("KringleMap.update", "Update.set"),
   MAP_REPLACE("Update.replace"),
   TRANSACTION_PUT("Transaction.map", "TransactionalMap.put"),
@@ -122,6 +123,7 @@ enum TypedPath {
       return switch (path) {
         case MAP_PUT -> map().put(KEY, value);
         case MAP_PUT_ALL -> map().putAll(Map.of(KEY, value));
+        case MAP_PUT_EACH -> map().putEach(Map.of(KEY, value));
         case MAP_UPDATE -> map().update(KEY, old -> Update.set(value));
         case MAP_REPLACE -> map().update(KEY, old -> Update.replace(value));
         case TRANSACTION_PUT -> node.store().transact(tx -> tx.map(map()).put(KEY, value));
