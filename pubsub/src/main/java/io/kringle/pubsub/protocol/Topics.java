@@ -168,7 +168,6 @@ public final class Topics implements TopicOperations {
     if (isName(topic, done)) {
       context
           .retain(LedgerName.of(topic), retention)
-          .then(context.chunks().chunkLedger(topic)::follow)
           .start(result -> context.later(() -> done.accept(result)));
     }
   }

@@ -12,6 +12,15 @@ import io.kringle.Retention;
 import io.kringle.SubscribeOptions;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
+import io.kringle.common.Async;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
+import io.kringle.pubsub.protocol.support.ChunkLedger;
+import io.kringle.pubsub.protocol.support.ChunkManifest;
+import io.kringle.replication.LedgerName;
+import io.kringle.replication.Ledgers;
+import io.kringle.testing.RingInspector;
+import io.kringle.testing.SimulatedMisses;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -148,6 +158,47 @@ final class BacklogTest {
 
     assertThat(sizes).containsExactly(2_000_000, 2_000_001);
     assertThat(get(topics.publish(TOPIC, new byte[4_000_000])).sequence()).isEqualTo(3);
+  }
+
+  @Test
+  void migratedLargeMessageKeepsItsChunksWhileItIsInTheBacklog() {
+    limit(5_000_000, Retention.WhenFull.REJECT);
+    createGroup();
+    Bytes message = Bytes.of(new byte[ChunkManifest.CHUNK_BYTES + 5]);
+    CRC32C checksum = new CRC32C();
+    checksum.update(message.array());
+    LedgerName chunks = ChunkLedger.name(TOPIC);
+    Ledgers ledgers = RingInspector.stack(ring, 0).replication().ledgers();
+    this.<Retention>call(done -> ledgers.retain(chunks, Retention.ofAge(MINUTE), MINUTE, done));
+    append(chunks, ChunkManifest.chunk(message, 0));
+    append(chunks, ChunkManifest.chunk(message, 1));
+    append(
+        LedgerName.of(TOPIC),
+        new ChunkManifest(message.size(), (int) checksum.getValue(), 0, List.of(1L, 2L)).encode());
+    IntStream.range(0, 3).forEach(ring::crash);
+    IntStream.range(0, 3).forEach(ring::restart);
+    ring.run(Duration.ofMinutes(15));
+
+    List<Integer> sizes = new ArrayList<>();
+    get(topics.join(TOPIC, "billing", it -> sizes.add(it.payload().length), GroupOptions.DEFAULT));
+    ring.run(Duration.ofMinutes(50));
+
+    assertThat(sizes).containsExactly(message.size());
+    Ledgers restarted = RingInspector.stack(ring, 0).replication().ledgers();
+    Ledgers.Summary left = call(done -> restarted.describe(chunks, MINUTE, done));
+    assertThat(left.firstStored()).isEqualTo(3);
+  }
+
+  private void append(LedgerName ledger, Bytes payload) {
+    Ledgers ledgers = RingInspector.stack(ring, 0).replication().ledgers();
+    this.<Ledgers.Appended>call(done -> ledgers.append(ledger, payload, MINUTE, done));
+  }
+
+  /** Calls the protocols of node 0. */
+  private <T> T call(Async<T> request) {
+    CompletableFuture<Result<T>> result = new CompletableFuture<>();
+    SimulatedMisses.inStep(ring, 0, _ -> request.start(result::complete));
+    return ((Result.Ok<T>) get(result)).value();
   }
 
   @Test

@@ -1,24 +1,31 @@
 package io.kringle.pubsub.protocol.admin;
 
 import io.kringle.common.Async;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
 import io.kringle.pubsub.messages.HoldNames;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.Kind;
+import io.kringle.pubsub.protocol.support.ChunkLedger;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
  * Makes topics keep the messages of consumers that have an offset but no hold, as after a
  * migration. Only the index has the names that a hold needs, so its leader visits all consumers
  * once in each term. A visit is enough: the leader of an offset places a missing hold when it is
- * read.
+ * read. The walk also visits each topic's {@link ChunkLedger}, and is repeated while one has
+ * chunks.
  */
 final class HoldRepair {
+  private static final Duration CHUNK_CHECK_INTERVAL = Duration.ofHours(1);
+
   private final TopicsContext context;
   private final TopicIndex index;
   private final TopicInspector inspector;
@@ -27,6 +34,7 @@ final class HoldRepair {
   private Optional<LeaderTerm> walked = Optional.empty();
 
   private boolean isWalking;
+  private Timer repetition = Timer.NONE;
 
   HoldRepair(TopicsContext context, TopicIndex index, TopicInspector inspector) {
     this.context = context;
@@ -42,12 +50,33 @@ final class HoldRepair {
     Optional<LeaderTerm> term = index.revision().map(TopicIndex.Revision::term);
     if (term.isPresent() && !term.equals(walked)) {
       isWalking = true;
+      repetition.cancel();
       visitAll("")
+          .then(_ -> visitChunks(""))
           .start(result -> {
             isWalking = false;
             walked = term.filter(_ -> result.isOk());
+            if (result.equals(Result.ok(true))) {
+              repetition = context.after(CHUNK_CHECK_INTERVAL, () -> walked = Optional.empty());
+            }
           });
     }
+  }
+
+  /** Returns whether a topic has chunks left. The holds must be in place, as they retain them. */
+  private Async<Boolean> visitChunks(String after) {
+    return index
+        .topics("", after)
+        .then(page ->
+            Async.all(
+                    page.entries(),
+                    TopicInspector.CONCURRENCY,
+                    entry -> context.chunks().chunkLedger(entry.topic()).keepOrClear())
+                .map(kept -> kept.contains(true))
+                .then(isKept ->
+                    page.next().isEmpty()
+                        ? Async.of(isKept)
+                        : visitChunks(page.next()).map(later -> isKept || later)));
   }
 
   private Async<Boolean> visitAll(String after) {

@@ -11,7 +11,6 @@ import io.kringle.pubsub.messages.ConsumerMessage.ConsumerDeleted;
 import io.kringle.pubsub.messages.ConsumerMessage.DeleteConsumer;
 import io.kringle.pubsub.messages.HoldNames;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
-import io.kringle.pubsub.protocol.support.ChunkLedger;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers.Summary;
@@ -77,24 +76,13 @@ public final class TopicAdmin {
             .summary(ledger)
             .then(summary ->
                 trim(ledger, summary, summary.last() + 1)
-                    .then(cleared -> clearChunkLedger(topic))
+                    .then(cleared -> context.chunks().chunkLedger(topic).clear())
                     .then(cleared -> deleteConsumers(topic, ""))
                     .then(deleted ->
                         furthestBehind(topic, summary)
                             .map(entry -> deleteConsumer(entry, true).map(any -> true))
                             .orElse(Async.of(true))));
     return inspector.describe(topic).then(status -> deletion.map(deleted -> status.isPresent()));
-  }
-
-  private Async<Boolean> clearChunkLedger(String topic) {
-    return context
-        .chunks()
-        .chunkLedger(topic)
-        .summary()
-        .then(found ->
-            found
-                .map(chunks -> trim(ChunkLedger.name(topic), chunks, chunks.last() + 1))
-                .orElse(Async.of(true)));
   }
 
   /** After a restore, this consumer may have neither an offset nor an entry in the index. */

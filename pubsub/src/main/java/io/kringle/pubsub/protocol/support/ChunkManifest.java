@@ -48,6 +48,11 @@ public record ChunkManifest(int size, int checksum, long upload, List<Long> item
     return of(payload).isPresent();
   }
 
+  /** Whether the payload is a manifest whose chunks lie in the {@link ChunkLedger}. */
+  static boolean hasItems(Bytes payload) {
+    return of(payload).filter(manifest -> !manifest.items.isEmpty()).isPresent();
+  }
+
   public static int count(int size) {
     return Math.max(1, (size + CHUNK_BYTES - 1) / CHUNK_BYTES);
   }
