@@ -315,7 +315,7 @@ final class Connection extends ByteToMessageDecoder {
       fail("the peer sent a malformed message: " + malformed.getMessage());
       return;
     }
-    received(message);
+    received(message, length);
   }
 
   private void pingRead(boolean isRequest) {
@@ -326,7 +326,7 @@ final class Connection extends ByteToMessageDecoder {
     }
   }
 
-  private void received(Message message) {
+  private void received(Message message, int bytes) {
     if (message instanceof GoAway) {
       onGoAway();
     } else if (!(message instanceof SecureMessage) || isSecure()) {
@@ -335,7 +335,7 @@ final class Connection extends ByteToMessageDecoder {
       } else if (message instanceof SecureMessage) {
         path.measure();
       }
-      listener.received(peer(), grant(), message);
+      listener.received(peer(), grant(), message, bytes);
     }
   }
 

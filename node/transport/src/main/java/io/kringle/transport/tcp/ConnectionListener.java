@@ -34,8 +34,8 @@ interface ConnectionListener {
 
   void closed(Connection connection);
 
-  /** Handles any message but a GoAway. */
-  void received(Peer from, Grant grant, Message message);
+  /** Handles any message but a GoAway; {@code bytes} is its encoded size. */
+  void received(Peer from, Grant grant, Message message, int bytes);
 
   /** Finds paths to the peers that cannot be dialled. */
   interface PathFinder {

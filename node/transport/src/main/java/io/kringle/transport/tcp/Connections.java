@@ -242,9 +242,9 @@ final class Connections implements ConnectionListener {
   }
 
   @Override
-  public void received(Peer from, Grant grant, Message message) {
+  public void received(Peer from, Grant grant, Message message, int bytes) {
     if (formats.isPending(from)) {
-      formats.received(from, message, () -> dispatch(from, grant, message));
+      formats.received(from, message, bytes, () -> dispatch(from, grant, message));
     } else {
       dispatch(from, grant, message);
     }

@@ -1,5 +1,7 @@
 package io.kringle.transport.tcp;
 
+import static java.util.Objects.requireNonNull;
+
 import io.kringle.codec.LivenessProbe;
 import io.kringle.codec.LivenessReply;
 import io.kringle.codec.UnknownType;
@@ -25,13 +27,20 @@ final class FormatProbes {
   /** "The topic 'format.probe' is crowded", which a member ignores. */
   private static final String PROBE = "d2030c666f726d61742e70726f626500";
 
-  private static final int MAX_WAITING = 16_384;
+  /** For all peers together; twice what one of them queues for sending. */
+  private static final int MAX_WAITING_BYTES = 16 << 20;
+
+  private static final int MESSAGE_OVERHEAD = 256;
 
   private final TransportContext context;
   private final Set<Connection> connections;
 
   /** The deliveries that wait, by peer: the reply may arrive on any of its connections. */
-  private final Map<Id, List<Runnable>> waiting = new HashMap<>();
+  private final Map<Id, List<Delivery>> waiting = new HashMap<>();
+
+  private long waitingBytes;
+
+  private record Delivery(Runnable action, int bytes) {}
 
   FormatProbes(TransportContext context, Set<Connection> connections) {
     this.context = context;
@@ -55,19 +64,24 @@ final class FormatProbes {
   }
 
   /** Takes a message of a {@linkplain #isPending pending} peer; {@code delivery} may never run. */
-  void received(Peer from, Message message, Runnable delivery) {
-    List<Runnable> deliveries = waiting.getOrDefault(from.id(), List.of());
+  void received(Peer from, Message message, int bytes, Runnable delivery) {
     if (message instanceof UnknownType(int type) && type == PROBE_TYPE) {
       refuse(from);
-    } else if (deliveries.size() >= MAX_WAITING) {
+    } else if (message instanceof LivenessReply) {
+      remove(from).forEach(earlier -> earlier.action().run());
+      delivery.run();
+    } else if (waitingBytes + bytes + MESSAGE_OVERHEAD > MAX_WAITING_BYTES) {
       fail(from, "it has not answered the question for its format");
     } else {
-      deliveries.add(delivery);
-      if (message instanceof LivenessReply) {
-        waiting.remove(from.id());
-        deliveries.forEach(Runnable::run);
-      }
+      waitingBytes += bytes + MESSAGE_OVERHEAD;
+      requireNonNull(waiting.get(from.id())).add(new Delivery(delivery, bytes + MESSAGE_OVERHEAD));
     }
+  }
+
+  private List<Delivery> remove(Peer peer) {
+    List<Delivery> deliveries = requireNonNull(waiting.remove(peer.id()));
+    waitingBytes -= deliveries.stream().mapToLong(Delivery::bytes).sum();
+    return deliveries;
   }
 
   /** Asks again on another connection of the peer, since the question may be lost. */
@@ -76,7 +90,7 @@ final class FormatProbes {
       connectionsTo(connection.peer()).stream()
           .filter(Connection::isOpen)
           .findAny()
-          .ifPresentOrElse(this::opened, () -> waiting.remove(connection.peer().id()));
+          .ifPresentOrElse(this::opened, () -> remove(connection.peer()));
     }
   }
 

@@ -258,7 +258,7 @@ final class SideLinks implements ConnectionListener {
   }
 
   @Override
-  public void received(Peer from, Grant grant, Message message) {
+  public void received(Peer from, Grant grant, Message message, int bytes) {
     throw new IllegalStateException("a side connection carries no messages");
   }
 }

@@ -2,11 +2,13 @@ package io.kringle.transport.tcp;
 
 import static io.kringle.transport.tcp.TestNode.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.codec.KryoCodec;
 import io.kringle.codec.LivenessReply;
 import io.kringle.codec.UnknownType;
 import io.kringle.codec.WireMessages;
+import io.kringle.common.Bytes;
 import io.kringle.common.io.ConnectionFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -27,6 +29,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -162,6 +165,21 @@ class HostilePeersTest {
     }
   }
 
+  @Test
+  void closesConnectionOfMemberThatSendsMuchWithoutTellingItsFormat() throws IOException {
+    try (Socket socket = introducedWithVersion1()) {
+      Message large = new TestNode.Blob(Bytes.of(new byte[1_000_000]));
+
+      assertThatThrownBy(
+              () -> {
+                for (int i = 0; i < 64; i++) {
+                  sendFrames(socket, large);
+                }
+              })
+          .isInstanceOf(SocketException.class);
+    }
+  }
+
   private Socket introducedWithVersion1() throws IOException {
     Socket socket = connect();
     send(socket, hello(STRANGER, NOWHERE, 1));
@@ -170,7 +188,7 @@ class HostilePeersTest {
   }
 
   private static void sendFrames(Socket socket, Message... messages) throws IOException {
-    Schema schema = new Schema().add(1000, Numbered.class);
+    Schema schema = new Schema().add(1000, Numbered.class).add(1001, TestNode.Blob.class);
     WireMessages.register(schema);
     ByteBuf frames = Unpooled.buffer();
     for (Message message : messages) {
