@@ -153,8 +153,9 @@ public interface KringleQueue<T> {
       BiFunction<T, TaskContext, CompletionStage<Optional<?>>> handler, int concurrency);
 
   /**
-   * Returns the status of a task. Outcomes are retained for seven days, up to the latest 10 000 per
-   * partition. A dead task stays until it is retried or removed.
+   * Returns the status of a task. Outcomes and results are retained for seven days. That of a task
+   * that succeeded without a result goes after an hour if 10 000 others of its partition have
+   * finished since. A dead task stays until it is retried or removed.
    *
    * @return empty if the task is unknown or no longer retained
    */

@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * @param workerLease how long a worker may be silent before its attempts count as lost
  * @param retention how long the outcomes of finished tasks are retained
- * @param maxRetained the maximum number of outcomes in a partition
+ * @param maxRetained the number of outcomes that a partition lists
  * @param maxDead the number of dead tasks at which a partition refuses new tasks
  */
 public record TasksConfig(

@@ -41,6 +41,9 @@ public final class TasksDriver implements Driver {
   static final WorkloadOption TASKS =
       new WorkloadOption("--tasks", "The approximate number of tasks per run", 1, 2_000, 200);
 
+  /** So few that most outcomes are displaced before the checker asks for them. */
+  private static final int LISTED_OUTCOMES = 8;
+
   private static final Figure FIGURE = Figure.total("tasks", "acknowledged tasks");
 
   public static final Provider PROVIDER = new Provider(FIGURE, TasksDriver::new);
@@ -150,7 +153,7 @@ public final class TasksDriver implements Driver {
 
   @Override
   public Map<String, Object> settings() {
-    return Map.of("tasks.max-dead", maxDead(context));
+    return Map.of("tasks.max-dead", maxDead(context), "tasks.max-retained", LISTED_OUTCOMES);
   }
 
   private static KringleQueue<String> queue(Application node, String name) {

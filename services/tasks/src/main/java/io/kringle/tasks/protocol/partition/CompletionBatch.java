@@ -304,7 +304,7 @@ final class CompletionBatch {
     draft.put(PartitionKeys.OUTCOME + task.id(), outcome);
     result.ifPresent(
         bytes -> draft.put(PartitionKeys.OUTPUT + task.id(), new TaskItem.Output(bytes)));
-    newOutcomes.add(RetentionQueue.Entry.ofOutcome(task.id(), outcome));
+    newOutcomes.add(new RetentionQueue.Entry(task.id(), outcome));
   }
 
   /** Proposes the batch as one log entry. Returns the failure if the leader rejects it. */

@@ -23,6 +23,7 @@ final class PartitionKeys {
   static final String TASK = "t";
   static final String CLAIM = "c";
   static final String OUTCOME = "e";
+  static final String OLD_OUTCOME = "f";
   static final String DEAD = "d";
   static final String UNIQUE = "u";
   static final String MOVED = "m";
@@ -41,7 +42,7 @@ final class PartitionKeys {
 
   /** The prefixes under which a task can be found by its id. */
   static final List<String> BY_ID =
-      List.of(MOVED, TASK, FOLLOWER_POINTER, OUTCOME, OUTPUT, DEAD_TASK);
+      List.of(MOVED, TASK, FOLLOWER_POINTER, OUTCOME, OLD_OUTCOME, OUTPUT, DEAD_TASK);
 
   /** The offset added to the priority of a task with a wall-clock time. */
   private static final int BY_DATE = 4;

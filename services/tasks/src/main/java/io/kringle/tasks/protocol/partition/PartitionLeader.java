@@ -203,12 +203,14 @@ public final class PartitionLeader implements ServiceState {
         && partition.metadata().open() == 0
         && partition.dead.isEmpty()
         && partition.job().isDone()
-        && !partition.expiring.isSweeping();
+        && !partition.expiring.isSweeping()
+        && !partition.oldOutcomes.isSweeping();
   }
 
   @Override
   public void sweep() {
     partition.expiring.sweep();
+    partition.oldOutcomes.sweep();
     completer.evictOld();
     if (partition.isIsolated()) {
       jobs.removeDeadUntil(partition.now() - partition.config.retention().toMillis());

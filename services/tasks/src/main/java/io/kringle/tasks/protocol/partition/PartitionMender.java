@@ -43,7 +43,7 @@ final class PartitionMender {
     PartitionMender mender = new PartitionMender(items);
     items.retainPairs(PartitionKeys.SCHEDULE, PartitionKeys.SCHEDULE_BODY);
     items.retainPairs(PartitionKeys.DEAD, PartitionKeys.DEAD_TASK);
-    items.retain(PartitionKeys.OUTPUT, id -> items.has(OUTCOME + id));
+    items.retain(PartitionKeys.OUTPUT, mender::hasOutcome);
     items.forEach(OpenTask.class, TASK, mender::queued);
     items.forEach(
         OpenTask.class, FOLLOWER, (rest, task) -> mender.following(FOLLOWER + rest, task));
@@ -55,9 +55,13 @@ final class PartitionMender {
     mender.recount();
   }
 
+  private boolean hasOutcome(String id) {
+    return items.has(OUTCOME + id) || items.has(PartitionKeys.OLD_OUTCOME + id);
+  }
+
   private void queued(String position, OpenTask task) {
     String id = task.id();
-    if (items.has(OUTCOME + id) || !positionOf(id).orElse(position).equals(position)) {
+    if (hasOutcome(id) || !positionOf(id).orElse(position).equals(position)) {
       items.remove(TASK + position);
       return;
     }
@@ -76,9 +80,7 @@ final class PartitionMender {
   private void following(String key, OpenTask task) {
     String id = task.id();
     String lane = Lanes.key(task.task()).orElseThrow();
-    if (items.has(OUTCOME + id)
-        || positionOf(id).isPresent()
-        || !followerKey(id).orElse(key).equals(key)) {
+    if (hasOutcome(id) || positionOf(id).isPresent() || !followerKey(id).orElse(key).equals(key)) {
       items.remove(key);
     } else if (hasHead(lane)) {
       count(task);
@@ -122,7 +124,7 @@ final class PartitionMender {
         .map(Pointer::to)
         .filter(position -> isAt(TASK + position, id))
         .or(() -> Optional.of(id).filter(position -> isAt(TASK + position, id)))
-        .filter(position -> !items.has(OUTCOME + id));
+        .filter(position -> !hasOutcome(id));
   }
 
   private Optional<String> followerKey(String id) {

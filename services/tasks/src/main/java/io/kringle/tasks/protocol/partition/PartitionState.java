@@ -56,6 +56,9 @@ final class PartitionState implements TenantQueue.Source {
   /** The idempotency keys, the cursors of outboxes, and the unique keys of evicted outcomes. */
   final ExpiringKeys<TaskItem.Expiring> expiring;
 
+  /** The outcomes that have left the {@link RetentionQueue} before their time, by id. */
+  final ExpiringKeys<TaskItem.TaskOutcome> oldOutcomes;
+
   final DeadTasks dead;
   final WorkerNames workerNames;
 
@@ -127,9 +130,15 @@ final class PartitionState implements TenantQueue.Source {
             context,
             PartitionKeys.EXPIRING,
             TaskItem.Expiring.class,
-            // The partition's clock may be ahead of the collection's.
-            item -> item.expires() - (now() - context.time()),
+            item -> byCollectionClock(item.expires()),
             (key, item) -> item instanceof TaskItem.KeyExpiry ? List.of(key) : List.of());
+    this.oldOutcomes =
+        new ExpiringKeys<>(
+            context,
+            PartitionKeys.OLD_OUTCOME,
+            TaskItem.TaskOutcome.class,
+            outcome -> byCollectionClock(RetentionQueue.promisedUntil(outcome, config)),
+            (id, outcome) -> outcome.hasOutput() ? List.of(PartitionKeys.OUTPUT + id) : List.of());
     this.dead = new DeadTasks(context, config.maxDead());
     this.workerNames = new WorkerNames(context.host().identities());
 
@@ -275,6 +284,11 @@ final class PartitionState implements TenantQueue.Source {
   /** Returns the partition's time in milliseconds. */
   long now() {
     return clock.now(context.time());
+  }
+
+  /** The partition's clock may be ahead of the collection's. */
+  private long byCollectionClock(long time) {
+    return time - (now() - context.time());
   }
 
   long wallClock() {
@@ -428,7 +442,9 @@ final class PartitionState implements TenantQueue.Source {
   }
 
   Optional<TaskItem.TaskOutcome> outcome(String id) {
-    return items.find(TaskItem.TaskOutcome.class, PartitionKeys.OUTCOME + id);
+    return items
+        .find(TaskItem.TaskOutcome.class, PartitionKeys.OUTCOME + id)
+        .or(() -> oldOutcomes.find(id));
   }
 
   /** Returns the response, unless the change that it reports was rejected. */

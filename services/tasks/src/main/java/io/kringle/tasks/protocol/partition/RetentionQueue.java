@@ -2,33 +2,36 @@ package io.kringle.tasks.protocol.partition;
 
 import static java.util.stream.Collectors.toCollection;
 
+import io.kringle.TaskState;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskItem;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 
 /**
- * Evicts the outcomes of a queue partition when they are too old or too many, by {@code
- * tasks.retention} and {@code tasks.max-retained}. They are removed as part of other changes. A
- * dead task has no outcome, and is never evicted.
+ * Keeps the latest {@code tasks.max-retained} outcomes of a queue partition, which can be listed,
+ * for {@code tasks.retention}. One that a newer one displaces before its {@linkplain #promisedUntil
+ * time} moves to {@link PartitionState#oldOutcomes}. Outcomes are evicted as part of other changes.
+ * A dead task has no outcome, and is never evicted.
  */
 final class RetentionQueue {
-  private static final int ENTRY_BYTES = 256;
+  private static final int ENTRY_BYTES = 512;
   private static final int KEPT_ENTRIES = 64;
+
+  /** Seven days of plain successes would fill the disks of a busy queue. */
+  private static final Duration PLAIN_SUCCESS_RETENTION = Duration.ofHours(1);
 
   private final CollectionView items;
   private final ItemLoader loader;
   private final TasksConfig config;
 
-  /**
-   * The retention time of a finished task's unique key. Isolated queues have no outside producers.
-   */
-  private final long keyMillis;
+  /** An isolated queue has no outside callers, which could ask for an outcome or repeat a key. */
+  private final boolean isIsolated;
 
   /** The oldest of the stored entries, or all of them, oldest first. */
   private Deque<Entry> entries = new ArrayDeque<>();
@@ -36,21 +39,26 @@ final class RetentionQueue {
   /** The number of stored entries. */
   private int size;
 
-  /** The item that records a finished task, an item that is removed with it, and its unique key. */
-  record Entry(String key, long at, Optional<String> dependent, Optional<String> unique) {
-    static Entry ofOutcome(String id, TaskItem.TaskOutcome outcome) {
-      Optional<String> output =
-          outcome.hasOutput() ? Optional.of(PartitionKeys.OUTPUT + id) : Optional.empty();
-      return new Entry(PartitionKeys.OUTCOME + id, outcome.at(), output, outcome.unique());
+  record Entry(String id, TaskItem.TaskOutcome outcome) {
+    String key() {
+      return PartitionKeys.OUTCOME + id;
     }
   }
 
   RetentionQueue(PartitionState partition) {
     items = partition.items;
     config = partition.config;
-    keyMillis = partition.isIsolated() ? 0 : config.retention().toMillis();
+    isIsolated = partition.isIsolated();
     loader = partition.context.newLoader();
     load();
+  }
+
+  /** Returns the time until which an outcome stays, however many follow it. */
+  static long promisedUntil(TaskItem.TaskOutcome outcome, TasksConfig config) {
+    long millis = config.retention().toMillis();
+    boolean isPlainSuccess = outcome.state() == TaskState.DONE && !outcome.hasOutput();
+    return outcome.at()
+        + (isPlainSuccess ? Math.min(millis, PLAIN_SUCCESS_RETENTION.toMillis()) : millis);
   }
 
   /** Makes the dry run of {@link #evict}. */
@@ -72,8 +80,8 @@ final class RetentionQueue {
     entries.clear();
     items
         .all(TaskItem.TaskOutcome.class, PartitionKeys.OUTCOME)
-        .map(found -> Entry.ofOutcome(found.key().substring(1), found.item()))
-        .sorted(Comparator.comparingLong(Entry::at))
+        .map(found -> new Entry(found.key().substring(1), found.item()))
+        .sorted(Comparator.comparingLong(entry -> entry.outcome().at()))
         .forEach(entries::add);
     size = entries.size();
   }
@@ -94,7 +102,7 @@ final class RetentionQueue {
   /**
    * Adds to a batch the removal of the entries that are too old, or in the way of new ones. Entries
    * that are on disk despite {@link #prefetch}, because an earlier batch of the same step has used
-   * up those in memory, are left to a later batch.
+   * up those in memory, are left to a later batch. So are those that do not fit.
    */
   void evict(CollectionView.WriteBatch draft, int added, long now) {
     int excess = size + added - config.maxRetained();
@@ -102,20 +110,30 @@ final class RetentionQueue {
       load();
     }
     for (Entry oldest : entries) {
-      boolean isOld = now - oldest.at() > config.retention().toMillis();
-      if (excess-- <= 0 && !(isOld && draft.hasCapacity())) {
+      TaskItem.TaskOutcome outcome = oldest.outcome();
+      boolean isOld = now - outcome.at() > config.retention().toMillis();
+      if ((excess-- <= 0 && !isOld) || !draft.hasCapacity()) {
         return;
       }
       draft.remove(oldest.key());
-      oldest.dependent().ifPresent(draft::remove);
-      oldest.unique().ifPresent(key -> release(draft, key, oldest.at(), now));
+      if (!isIsolated && promisedUntil(outcome, config) >= now) {
+        draft.put(PartitionKeys.OLD_OUTCOME + oldest.id(), outcome);
+      } else if (outcome.hasOutput()) {
+        draft.remove(PartitionKeys.OUTPUT + oldest.id());
+      }
+      outcome.unique().ifPresent(key -> release(draft, key, outcome.at(), now));
     }
+  }
+
+  /** Whether a full batch has left too many entries. */
+  boolean hasExcess() {
+    return size > config.maxRetained();
   }
 
   /** A busy queue evicts an outcome within seconds, but its key must last for the retention. */
   private void release(CollectionView.WriteBatch draft, String unique, long finished, long now) {
-    long expires = finished + keyMillis;
-    if (expires <= now) {
+    long expires = finished + config.retention().toMillis();
+    if (isIsolated || expires <= now) {
       draft.remove(unique);
     } else {
       draft.put(PartitionKeys.EXPIRING + unique, new TaskItem.KeyExpiry(expires));

@@ -48,7 +48,11 @@ final class TaskCompleter {
       }
       transition.accept(batch, item);
     }
-    return batch.propose();
+    Optional<Failure> refusal = batch.propose();
+    if (refusal.isEmpty() && outcomes.hasExcess()) {
+      evictOld();
+    }
+    return refusal;
   }
 
   /** Makes the dry run of {@link #onResults}. */
@@ -132,7 +136,7 @@ final class TaskCompleter {
     return batch.propose().isEmpty();
   }
 
-  /** Removes the outcomes that are too old, which an idle queue would otherwise keep. */
+  /** Removes the outcomes that are too old or too many, which an idle queue would keep. */
   void evictOld() {
     if (!partition.isDeleting() && loader.isLoaded(() -> prefetchRetention(0), this::evictOld)) {
       CompletionBatch batch = newBatch();
