@@ -24,6 +24,7 @@ import java.time.Duration;
  *     merge with their neighbours; zero disables merging
  * @param log the log retention for lagging members
  * @param transfer the limits of snapshot transfers
+ * @param expect the number of nodes that found the ring together; 0 if one may do so alone
  */
 public record ReplicationConfig(
     int replicas,
@@ -34,7 +35,8 @@ public record ReplicationConfig(
     Duration auditEvery,
     Duration mergeAfter,
     Log log,
-    Transfer transfer) {
+    Transfer transfer,
+    int expect) {
   /** The maximum replication factor. Each write travels to all replicas. */
   public static final int MAX_REPLICAS = 9;
 
@@ -59,7 +61,8 @@ public record ReplicationConfig(
           Stop.DEFAULT,
           Duration.ofMinutes(10),
           new Log(4_096, 4 << 20),
-          Transfer.DEFAULT);
+          Transfer.DEFAULT,
+          0);
 
   public ReplicationConfig {
     Ranges.within("replicas", replicas, 1, MAX_REPLICAS);
@@ -138,7 +141,12 @@ public record ReplicationConfig(
   /** Returns a copy with another replication factor and other stop settings. */
   public ReplicationConfig with(int count, Stop way) {
     return new ReplicationConfig(
-        count, way, replaceAfter, readLease, tombstoneAge, auditEvery, mergeAfter, log, transfer);
+        count, way, replaceAfter, readLease, tombstoneAge, auditEvery, mergeAfter, log, transfer, expect);
+  }
+
+  /** Returns a copy with another {@code expect}. */
+  public ReplicationConfig withExpect(int nodes) {
+    return new ReplicationConfig(replicas, stop, replaceAfter, readLease, tombstoneAge, auditEvery, mergeAfter, log, transfer, nodes);
   }
 
   /** Returns a copy with other stop settings. */
@@ -149,31 +157,31 @@ public record ReplicationConfig(
   /** Returns a copy with another {@code replaceAfter}. */
   public ReplicationConfig withReplaceAfter(Duration timeout) {
     return new ReplicationConfig(
-        replicas, stop, timeout, readLease, tombstoneAge, auditEvery, mergeAfter, log, transfer);
+        replicas, stop, timeout, readLease, tombstoneAge, auditEvery, mergeAfter, log, transfer, expect);
   }
 
   /** Returns a copy with another {@code readLease}. */
   public ReplicationConfig withReadLease(Duration lease) {
     return new ReplicationConfig(
-        replicas, stop, replaceAfter, lease, tombstoneAge, auditEvery, mergeAfter, log, transfer);
+        replicas, stop, replaceAfter, lease, tombstoneAge, auditEvery, mergeAfter, log, transfer, expect);
   }
 
   /** Returns a copy with another {@code tombstoneAge}. */
   public ReplicationConfig withTombstoneAge(Duration age) {
     return new ReplicationConfig(
-        replicas, stop, replaceAfter, readLease, age, auditEvery, mergeAfter, log, transfer);
+        replicas, stop, replaceAfter, readLease, age, auditEvery, mergeAfter, log, transfer, expect);
   }
 
   /** Returns a copy with another {@code auditEvery}. */
   public ReplicationConfig withAuditEvery(Duration time) {
     return new ReplicationConfig(
-        replicas, stop, replaceAfter, readLease, tombstoneAge, time, mergeAfter, log, transfer);
+        replicas, stop, replaceAfter, readLease, tombstoneAge, time, mergeAfter, log, transfer, expect);
   }
 
   /** Returns a copy with another {@code mergeAfter}. */
   public ReplicationConfig withMergeAfter(Duration time) {
     return new ReplicationConfig(
-        replicas, stop, replaceAfter, readLease, tombstoneAge, auditEvery, time, log, transfer);
+        replicas, stop, replaceAfter, readLease, tombstoneAge, auditEvery, time, log, transfer, expect);
   }
 
   /** Returns a copy with other log limits. */
@@ -187,12 +195,12 @@ public record ReplicationConfig(
         auditEvery,
         mergeAfter,
         new Log(entries, bytes),
-        transfer);
+        transfer, expect);
   }
 
   /** Returns a copy with other limits on snapshot transfers. */
   public ReplicationConfig withTransfer(Transfer limits) {
     return new ReplicationConfig(
-        replicas, stop, replaceAfter, readLease, tombstoneAge, auditEvery, mergeAfter, log, limits);
+        replicas, stop, replaceAfter, readLease, tombstoneAge, auditEvery, mergeAfter, log, limits, expect);
   }
 }

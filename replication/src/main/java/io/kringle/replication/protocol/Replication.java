@@ -1,5 +1,6 @@
 package io.kringle.replication.protocol;
 
+import io.kringle.replication.raft.Replica;
 import io.kringle.RecoveryConsent;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
@@ -79,7 +80,6 @@ import java.util.function.Consumer;
  */
 public final class Replication {
   private static final Duration TICK = Duration.ofMillis(500);
-  private static final long FIRST_ARC = 1;
 
   final RaftGroups groups = new RaftGroups();
 
@@ -217,7 +217,7 @@ public final class Replication {
     node.doubts.clear(Arc.CIRCLE);
     Configuration alone = Configuration.first(Arc.CIRCLE, node.self());
     ArcMeta meta = ArcMeta.startingAt(alone, 0, 0, ArcMarks.NONE, 0);
-    adopt(FIRST_ARC, meta).election.campaignNow();
+    adopt(Replica.FIRST_ARC, meta).election.campaignNow();
   }
 
   /**
@@ -319,6 +319,11 @@ public final class Replication {
   /** Whether this node has voted in all arcs that belong on it at one time since its start. */
   public boolean hasInitialReplicas() {
     return initialReplicas.isComplete();
+  }
+
+  /** Whether the ring is new, and {@linkplain Replica#isFounding takes no write yet}. */
+  public boolean isFounding() {
+    return groups.all().stream().anyMatch(group -> group.replica.isFounding());
   }
 
   /** Whether a group counts on this node as a voter, although it lacks the group's records. */

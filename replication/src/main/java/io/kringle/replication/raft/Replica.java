@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * first two only grow, except when a snapshot begins; a committed entry is never truncated.
  */
 public final class Replica implements Journal.Writer {
+  /** The number of a new ring's arc, which covers the whole circle. */
+  public static final long FIRST_ARC = 1;
+
 
   public final ReplicationContext node;
   public final long arc;
@@ -165,6 +168,17 @@ public final class Replica implements Journal.Writer {
   /** Returns the leader of this term, if known; possibly this node. */
   public Optional<Peer> leader() {
     return leader;
+  }
+
+  /**
+   * Whether this is the undivided arc of a new ring, in which fewer nodes vote than are expected.
+   * A write would then rest on fewer disks than the ring promises.
+   */
+  public boolean isFounding() {
+    return arc == FIRST_ARC
+        && configuration().voters().size() < Math.min(node.config.expect(), node.config.replicas())
+        && range().equals(Arc.CIRCLE)
+        && recoveries() == 0;
   }
 
   public boolean isLeader() {

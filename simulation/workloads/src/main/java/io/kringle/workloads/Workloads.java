@@ -1,5 +1,6 @@
 package io.kringle.workloads;
 
+import io.kringle.workloads.store.FoundingRun;
 import io.kringle.sim.Figure;
 import io.kringle.sim.explore.ExploreRun;
 import io.kringle.sim.fleet.Driver;
@@ -86,6 +87,7 @@ public final class Workloads {
           CACHES,
           ENTITIES,
           ExploreRun.WORKLOAD,
+          FoundingRun.WORKLOAD,
           LeasesDriver.WORKLOAD,
           LIFECYCLE,
           PowerDriver.WORKLOAD,

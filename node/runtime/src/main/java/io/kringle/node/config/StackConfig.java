@@ -51,7 +51,7 @@ public record StackConfig(
     String zone = layers.features.get(MemberSettings.class).zone().orElse("");
     return new StackConfig(
         layers.ring.withJoinTimeout(node.startTimeout()).withZone(zone),
-        layers.replication.with(node.replicas(), stop(node)),
+        layers.replication.with(node.replicas(), stop(node)).withExpect(node.expect()),
         layers.features,
         layers.defence,
         layers.nat,

@@ -207,6 +207,11 @@ public final class MemberHealth extends HealthCheck implements RingListener {
       report.problem(
           Finding.NODE_STARTING,
           "the node stores no data yet: it has not been added as a replica of any arc (key range)");
+    } else if (replication.isFounding()) {
+      report.problem(
+          Finding.NODE_STARTING,
+          "the ring is new, and takes no write until the expected nodes (kringle.expect) hold its"
+              + " replicas");
     } else if (!replication.hasInitialReplicas()) {
       report.problem(
           Finding.NODE_STARTING,

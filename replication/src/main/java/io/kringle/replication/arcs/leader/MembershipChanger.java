@@ -144,7 +144,8 @@ public final class MembershipChanger implements Leadership.Placement {
   private void step(Configuration now, Neighbourhood around) {
     Arc arc = now.arc();
     Optional<Id> border = around.borderWithin(arc);
-    if (border.isPresent()) {
+    // Only the undivided arc can tell that its ring is new.
+    if (border.isPresent() && !replica.isFounding()) {
       leadership.change(new Entry.Split(replica.term(), border.get()));
       return;
     }

@@ -154,7 +154,7 @@ public final class Proposals {
 
   /** Returns why a change cannot be proposed now, if so. Ask before the overlay is changed. */
   public Optional<Reply> refusal(Demand demand, String token, int operations) {
-    if (!members.mayReachMajority()) {
+    if (!members.mayReachMajority() || replica.isFounding()) {
       return Optional.of(new ClientMessage.NoMajority());
     }
     if (demand.addsData() && !members.haveSpace()) {
