@@ -41,6 +41,7 @@ class SimStoreCommandTest {
             "conflict",
             "unavailable",
             "unknown",
+            "cancelled",
             "lost_writes",
             "operations_majority_alive",
             "unavailable_share_majority_alive",

@@ -193,7 +193,7 @@ final class RestoreTest {
     List<Long> resumed = new CopyOnWriteArrayList<>();
     List<Long> shared = new CopyOnWriteArrayList<>();
     List<Long> retained = new CopyOnWriteArrayList<>();
-    SubscribeOptions all = SubscribeOptions.DEFAULT.from(new SubscribeOptions.Start.After(0));
+    SubscribeOptions all = SubscribeOptions.DEFAULT.from(new SubscribeOptions.Start.Oldest());
     after.topics().subscribe("news", m -> resumed.add(m.sequence()), durable).await();
     after
         .topics()

@@ -49,6 +49,7 @@ class PacedOperationsTest {
           List.of(
               "Kringle.stop",
               "Kringle.ended",
+              "TaskWorker.ended",
               "Kringle.leave",
               "Kringle.startLeave",
               "Kringle.leaveProgress",

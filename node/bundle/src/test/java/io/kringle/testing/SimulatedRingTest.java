@@ -70,7 +70,7 @@ final class SimulatedRingTest {
         values.put("key " + i, utf8("of " + i));
       }
       values.put("", utf8("nowhere"));
-      List<KeyResult<WriteResult>> written = ring.get(ring.node(1).store().putAll(values), SOON);
+      List<KeyResult<WriteResult>> written = ring.get(ring.node(1).store().putEach(values), SOON);
       assertThat(written).extracting(KeyResult::key).containsExactlyElementsOf(values.keySet());
       assertThat(written.subList(0, 300)).allMatch(each -> each.get().created());
       assertThat(written.get(300).failure().map(KringleException::kind))
