@@ -75,7 +75,7 @@ def streams_continue_on_a_restored_ring(contexts):
         for node in servers.nodes:
             servers.erase(node)
         servers.start()
-        servers.kringle("restore", backup)
+        servers.kringle("restore", backup, "--tokens")
         advance()
     finally:
         for t in contexts:

@@ -31,14 +31,14 @@ class Build(NamedTuple):
         target = ring.nodes[node]
         # The node's own token is valid even while a restore keeps the ring's tokens unavailable.
         options = [f'--node=127.0.0.1:{target.http_port}', f'--token-file={target.data / "admin-token"}']
-        run_logged([self.command, *arguments, *options], ring.work / f'{arguments[0]}.log')
+        run_logged([self.command, *arguments, *options], ring.work / f'{arguments[0]}.log', target.environment)
 
 
-def run_logged(command: list[str | Path], log: Path) -> None:
+def run_logged(command: list[str | Path], log: Path, environment: dict[str, str] | None = None) -> None:
     with log.open('a') as output:
         try:
             subprocess.run(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, timeout=2 * TIMEOUT,
-                           check=True)
+                           check=True, env=environment)
         except subprocess.SubprocessError as problem:
             raise Failure(f'{log.stem} failed ({type(problem).__name__}):\n{log.read_text()[-2000:]}') from problem
 

@@ -2,6 +2,7 @@
 import contextlib
 import http.client
 import json
+import os
 import random
 import socket
 import subprocess
@@ -71,13 +72,14 @@ class Node:
         self.http_port = http_port
         self.options = [f'--name={name}', f'--data={self.data}', f'--listen={self.address}',
                         f'--http=127.0.0.1:{http_port}', f'--config={work}/kringle.conf']
+        self.environment = dict(os.environ)
         self.process = None
 
     def launch(self, build):
         with self.log.open('a') as log:
             print(f'== starting {build.command}', file=log, flush=True)
             self.process = subprocess.Popen([build.command, 'node', *self.options], stdin=subprocess.DEVNULL,
-                                            stdout=log, stderr=log)
+                                            stdout=log, stderr=log, env=self.environment)
 
     def kill(self):
         if self.process:

@@ -50,7 +50,7 @@ def upgrade_node_by_node(old: Build, new: Build, work: Path) -> None:
         report(f'restoring {file.name}, which the mixed ring wrote')
         with Ring(work / file.stem, size=1) as target:
             target.start(new)
-            new.run(target, 'restore', file)
+            new.run(target, 'restore', file, '--tokens')
             for number in writes:
                 check_equal(target.call('GET', f'/v1/kv/load/{number}').text, number, f'the restored load/{number}')
             restored = stored.restored_in(target)

@@ -4,7 +4,7 @@ The committed directories and backups hold what this file wrote at their time. S
 it is, and add a class to KINDS instead: data is checked only for the kinds that it was written with.
 
 Times to live, retention, delays, leases and idempotency keys count only while the ring runs. Nothing here expires by
-the calendar, so the committed files are valid in any year.
+the calendar, so the committed directories are valid in any year. A restore counts the age of its backup.
 """
 import functools
 import json
@@ -500,7 +500,7 @@ class Saga(Kind):
         """Saga steps run only in Java."""
         run_logged(['java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', build.libraries / '*',
                     Path(__file__).with_name('SagaNode.java'), self.ring.seeds, f'{self.name}-trip', phase],
-                   self.ring.work / f'saga-{self.name}-{phase}.log')
+                   self.ring.work / f'saga-{self.name}-{phase}.log', self.ring.nodes[0].environment)
 
 
 class Tokens(Kind):

@@ -23,6 +23,9 @@ public final class Names {
   /** The prefix of the keys of access tokens. Their changes are synced at every durability. */
   public static final String TOKENS = INTERNAL + "tokens/";
 
+  /** The prefix of the records that hold users' sessions. A restore omits them unless asked. */
+  public static final String SESSIONS = ".session/";
+
   private static final int ABBREVIATED_LENGTH = 40;
 
   private Names() {}

@@ -16,13 +16,10 @@ public interface BackupService {
   int MAX_PAGE_BYTES = 1_000 * 1024;
 
   /**
-   * Reads the next page of a backup. The pages of one <em>section</em> come from one snapshot of an
-   * arc, which its leader keeps for a minute after each call. If the snapshot is lost, the result
-   * is the first page of a new section, which replaces the unfinished one. The finished sections
-   * cover every id exactly once.
-   *
-   * <p>In a ring that has used transactions, all snapshots are taken together, as a {@link
-   * Page#cut}. If one of those is lost, the whole backup starts again with a new cut.
+   * Reads the next page of a backup. The pages of one <em>section</em> come from a snapshot of one
+   * arc, and the sections cover every id exactly once. All snapshots are of one moment, the {@link
+   * Page#cut}, and are kept for a minute after each call. If one is lost, the backup starts again
+   * with a new cut.
    *
    * @param cursor the previous page's {@link Page#next}; empty to start a backup
    * @param includesCaches whether the backup has the entries of caches; the first call decides
@@ -62,7 +59,8 @@ public interface BackupService {
 
   /**
    * Writes a page of a finished section. Pages may be written in any order, and concurrently. The
-   * caller must have verified the backup as a whole.
+   * caller must have verified the backup as a whole. What has expired since the backup is left out,
+   * and so are access tokens and sessions, which only {@link #merge} brings back.
    *
    * @return fails with {@code REFUSED} unless this restore has begun and is not finished
    */
@@ -77,7 +75,7 @@ public interface BackupService {
   /**
    * Writes those records of a page whose keys have a prefix, over the records of a ring in use.
    * Records that have expired since the backup are left out, and no key expires sooner than before.
-   * Access tokens are left out, unless the prefix selects nothing else.
+   * Access tokens and sessions are left out, unless the prefix selects nothing else.
    *
    * <p>A merge can split transactions and entities, so the caller must have the operator's consent.
    *
@@ -95,8 +93,8 @@ public interface BackupService {
    * @param missing whether the page stands for a whole section that could not be read
    * @param content the encoded data; must not be modified
    * @param next the cursor of the next page; empty at the end of the backup
-   * @param cut names the snapshots of all sections, if they were taken together. If it differs from
-   *     that of the previous page, all earlier pages are void
+   * @param cut names the snapshots of all sections; empty for a replica that is set aside. If it
+   *     differs from that of the previous page, all earlier pages are void
    */
   @SuppressWarnings("ArrayRecordComponent") // Justification: pages are large, and never compared.
   record Page(

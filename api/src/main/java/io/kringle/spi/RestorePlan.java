@@ -1,13 +1,15 @@
 package io.kringle.spi;
 
+import java.time.Instant;
+
 /**
  * Identifies one restore of a backup, and sets how far it advances record versions and fencing
- * tokens. A repeated restore must use an equal plan.
+ * tokens. A repeated restore has the same {@code backup}, and may have higher numbers.
  *
  * @param backup identifies the content of the backup
- * @param versionBase is added to the versions of records; 0 to 2^59
- * @param recoveries the number of recoveries that each restored arc counts as having had, which
- *     determines the next fencing tokens; 0 to 2^17
+ * @param versionBase the version of the restored records, which later versions and all fencing
+ *     tokens exceed; 0 to 2^59
+ * @param recoveries the number of recoveries that each restored arc counts as having had; 0 to 2^17
  */
 public record RestorePlan(long backup, long versionBase, int recoveries) {
   /** A version is an epoch followed by this many bits that count writes. */
@@ -15,6 +17,15 @@ public record RestorePlan(long backup, long versionBase, int recoveries) {
 
   private static final long MAX_VERSION_BASE = 1L << 59;
   private static final int MAX_RECOVERIES = 1 << 17;
+
+  /** Covers the recoveries that the original ring may have had since the backup. */
+  private static final int SKIPPED_EPOCHS = 16;
+
+  /** An epoch of fencing tokens has this many bits, and lasts until the next recovery. */
+  public static final int TOKEN_COUNT_BITS = 42;
+
+  /** Numbers that count from here stay below 2^53, which JSON parsers read exactly, until 2162. */
+  private static final Instant ORIGIN = Instant.parse("2020-01-01T00:00:00Z");
 
   /** Checks the ranges. */
   public RestorePlan {
@@ -39,22 +50,38 @@ public record RestorePlan(long backup, long versionBase, int recoveries) {
         backup, ((version >> COUNT_BITS) + epochs) << COUNT_BITS, recoveries + epochs);
   }
 
+  /**
+   * Returns a plan whose numbers exceed those of every earlier ring. A backup cannot tell which
+   * other rings were restored since, so the numbers follow the time of day, at a rate that no key
+   * or lease reaches.
+   *
+   * @param taken when the backup was taken
+   * @param least the plan that skips as many epochs beyond the backup as the operator has asked for
+   * @throws IllegalArgumentException if the result is out of range
+   */
+  public static RestorePlan at(Instant now, Instant taken, RestorePlan least) {
+    long base = numberAt(now);
+    if (least.versionBase > base) {
+      // The backup is ahead of the clock, so only its age tells restores apart.
+      base =
+          skipping(SKIPPED_EPOCHS, 0, least.versionBase, 0).versionBase
+              + Math.max(0, base - numberAt(taken));
+    }
+    // A range that is declared empty derives its fencing tokens from the recoveries alone.
+    int recoveries =
+        Math.max(least.recoveries + SKIPPED_EPOCHS, (int) (base >> TOKEN_COUNT_BITS) + 1);
+    return new RestorePlan(least.backup, base, recoveries);
+  }
+
+  /** Counts microseconds in the first half of each epoch, which leaves the second for writes. */
+  private static long numberAt(Instant time) {
+    long micros = Math.max(0, time.toEpochMilli() - ORIGIN.toEpochMilli()) * 1_000;
+    long half = 1L << (COUNT_BITS - 1);
+    return (micros / half << COUNT_BITS) + micros % half;
+  }
+
   /** Returns the start of the epoch after that of a version; it saturates. */
   public static long nextEpoch(long version) {
     return Math.min(version | ((1L << COUNT_BITS) - 1), Long.MAX_VALUE - 1) + 1;
-  }
-
-  /** Returns the version with which a record is restored. */
-  public long versionOf(long original) {
-    return versionBase + (original & ((1L << COUNT_BITS) - 1));
-  }
-
-  /**
-   * Returns the version with which a record is merged into a ring that has not reached its original
-   * version. It lies half an epoch below {@link #versionOf}, so that a later restore of the same
-   * backup exceeds the versions of that ring too.
-   */
-  public long mergedVersionOf(long original) {
-    return Math.max(original, versionOf(original) - (1L << (COUNT_BITS - 1)));
   }
 }

@@ -92,7 +92,10 @@ final class BackupCommandTest {
           () ->
               assertThat(run(Exit.DONE, restored, "restore", name))
                   .startsWith("restored 2 records");
-      assertThat(answering("", restore)).contains("revoked tokens may have come back");
+      assertThat(answering("", restore)).contains("only with --tokens");
+      assertThat(restored.store().forEach(".kringle/", entry -> {}).await()).isOne();
+      Runnable withTokens = () -> run(Exit.DONE, restored, "restore", name, "--tokens");
+      assertThat(answering("", withTokens)).contains("revoked tokens may have come back");
       assertThat(restored.store().get("greeting").await().text()).contains("hello");
       assertThat(restored.store().forEach(".kringle/", entry -> {}).await()).isEqualTo(2);
 

@@ -224,7 +224,7 @@ final class BlobCommandTest {
               .put(new ByteArrayInputStream(new byte[100]), BlobOptions.DEFAULT)
               .await()
               .id();
-      run(Exit.DONE, node, "backup", names);
+      run(Exit.DONE, node, "backup", names, "--no-blobs");
     }
     try (Kringle node = start()) {
       run(Exit.DONE, node, "restore", names);
@@ -267,7 +267,7 @@ final class BlobCommandTest {
   }
 
   @Test
-  void aBackupIncludesBlobsOnRequest() {
+  void backupIncludesBlobsUnlessToldOtherwise() {
     Path with = directory.resolve("with.backup");
     Path without = directory.resolve("without.backup");
     Path copy = directory.resolve("copy.bin");
@@ -275,9 +275,11 @@ final class BlobCommandTest {
     try (Kringle node = start()) {
       model = node.blobs().put(file, BlobOptions.DEFAULT.name("model").copies(2)).await();
       node.blobs().put(InputStream.nullInputStream(), BlobOptions.DEFAULT.name("empty")).await();
-      run(Exit.DONE, node, "backup", without);
-      assertThat(err.toString(UTF_8)).contains("2 blobs (98 KiB) is not in the backup");
-      assertThat(run(Exit.DONE, node, "backup", with, "--blobs")).contains("2 blobs");
+      run(Exit.DONE, node, "backup", without, "--no-blobs");
+      assertThat(run(Exit.DONE, node, "backup", without, "--verify"))
+          .contains("only the description of 2 blobs")
+          .doesNotContain("complete");
+      assertThat(run(Exit.DONE, node, "backup", with)).contains("2 blobs");
       assertThat(run(Exit.DONE, node, "backup", with, "--verify", "--json"))
           .contains("\"blobs\":2");
     }

@@ -5,5 +5,6 @@ package io.kringle.replication;
  *
  * @param recoveries how often the arc was recovered; each recovery may have lost committed changes.
  *     A restore from a backup counts as more recoveries than the original ring has had
+ * @param restored the numbers with which the arc was restored from a backup, if it was
  */
-public record LeaderTerm(long arc, long term, int recoveries) {}
+public record LeaderTerm(long arc, long term, int recoveries, Epochs restored) {}

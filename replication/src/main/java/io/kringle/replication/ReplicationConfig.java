@@ -141,12 +141,31 @@ public record ReplicationConfig(
   /** Returns a copy with another replication factor and other stop settings. */
   public ReplicationConfig with(int count, Stop way) {
     return new ReplicationConfig(
-        count, way, replaceAfter, readLease, tombstoneAge, auditEvery, mergeAfter, log, transfer, expect);
+        count,
+        way,
+        replaceAfter,
+        readLease,
+        tombstoneAge,
+        auditEvery,
+        mergeAfter,
+        log,
+        transfer,
+        expect);
   }
 
   /** Returns a copy with another {@code expect}. */
   public ReplicationConfig withExpect(int nodes) {
-    return new ReplicationConfig(replicas, stop, replaceAfter, readLease, tombstoneAge, auditEvery, mergeAfter, log, transfer, nodes);
+    return new ReplicationConfig(
+        replicas,
+        stop,
+        replaceAfter,
+        readLease,
+        tombstoneAge,
+        auditEvery,
+        mergeAfter,
+        log,
+        transfer,
+        nodes);
   }
 
   /** Returns a copy with other stop settings. */
@@ -157,31 +176,76 @@ public record ReplicationConfig(
   /** Returns a copy with another {@code replaceAfter}. */
   public ReplicationConfig withReplaceAfter(Duration timeout) {
     return new ReplicationConfig(
-        replicas, stop, timeout, readLease, tombstoneAge, auditEvery, mergeAfter, log, transfer, expect);
+        replicas,
+        stop,
+        timeout,
+        readLease,
+        tombstoneAge,
+        auditEvery,
+        mergeAfter,
+        log,
+        transfer,
+        expect);
   }
 
   /** Returns a copy with another {@code readLease}. */
   public ReplicationConfig withReadLease(Duration lease) {
     return new ReplicationConfig(
-        replicas, stop, replaceAfter, lease, tombstoneAge, auditEvery, mergeAfter, log, transfer, expect);
+        replicas,
+        stop,
+        replaceAfter,
+        lease,
+        tombstoneAge,
+        auditEvery,
+        mergeAfter,
+        log,
+        transfer,
+        expect);
   }
 
   /** Returns a copy with another {@code tombstoneAge}. */
   public ReplicationConfig withTombstoneAge(Duration age) {
     return new ReplicationConfig(
-        replicas, stop, replaceAfter, readLease, age, auditEvery, mergeAfter, log, transfer, expect);
+        replicas,
+        stop,
+        replaceAfter,
+        readLease,
+        age,
+        auditEvery,
+        mergeAfter,
+        log,
+        transfer,
+        expect);
   }
 
   /** Returns a copy with another {@code auditEvery}. */
   public ReplicationConfig withAuditEvery(Duration time) {
     return new ReplicationConfig(
-        replicas, stop, replaceAfter, readLease, tombstoneAge, time, mergeAfter, log, transfer, expect);
+        replicas,
+        stop,
+        replaceAfter,
+        readLease,
+        tombstoneAge,
+        time,
+        mergeAfter,
+        log,
+        transfer,
+        expect);
   }
 
   /** Returns a copy with another {@code mergeAfter}. */
   public ReplicationConfig withMergeAfter(Duration time) {
     return new ReplicationConfig(
-        replicas, stop, replaceAfter, readLease, tombstoneAge, auditEvery, time, log, transfer, expect);
+        replicas,
+        stop,
+        replaceAfter,
+        readLease,
+        tombstoneAge,
+        auditEvery,
+        time,
+        log,
+        transfer,
+        expect);
   }
 
   /** Returns a copy with other log limits. */
@@ -195,12 +259,22 @@ public record ReplicationConfig(
         auditEvery,
         mergeAfter,
         new Log(entries, bytes),
-        transfer, expect);
+        transfer,
+        expect);
   }
 
   /** Returns a copy with other limits on snapshot transfers. */
   public ReplicationConfig withTransfer(Transfer limits) {
     return new ReplicationConfig(
-        replicas, stop, replaceAfter, readLease, tombstoneAge, auditEvery, mergeAfter, log, limits, expect);
+        replicas,
+        stop,
+        replaceAfter,
+        readLease,
+        tombstoneAge,
+        auditEvery,
+        mergeAfter,
+        log,
+        limits,
+        expect);
   }
 }

@@ -9,7 +9,6 @@ import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.cli.support.Terminal;
 import io.kringle.common.io.AtomicFile;
-import io.kringle.node.operations.BackupEndpoint;
 import io.kringle.node.operations.BackupRun;
 import io.kringle.node.operations.OperationFailure;
 import io.kringle.node.operations.VerifiedBackup;
@@ -29,9 +28,9 @@ import picocli.CommandLine.Parameters;
     description = {
       "Write all data of a running ring to a file.",
       "Requires the role admin.",
-      "Each arc (key range) is copied as a consistent snapshot, but different arcs are"
-          + " copied at different times. The backup file appears only when it is complete, and"
-          + " only its owner can read it. The command exits 1 if any data could not be copied."
+      "The backup has the whole ring as of one moment, and the content of blobs. The file appears"
+          + " only when it is complete, and only its owner can read it. The command exits 1 if any"
+          + " data could not be copied."
     })
 public final class BackupCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();
@@ -47,8 +46,10 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Option(
       names = "--blobs",
-      description = "Include the content of all blobs. Default: only their names and descriptions.")
-  private boolean includesBlobs;
+      negatable = true,
+      description =
+          "Include the content of blobs, which is the default; or only their descriptions.")
+  private Optional<Boolean> wantsBlobs = Optional.empty();
 
   @Option(
       names = "--caches",
@@ -72,7 +73,7 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (setAside.isPresent() && includesBlobs) {
+    if (setAside.isPresent() && wantsBlobs.orElse(false)) {
       throw CommandFailure.usage("a replica that is set aside has no blob content: omit --blobs");
     }
     if (setAside.isPresent() && includesCaches) {
@@ -82,7 +83,9 @@ public final class BackupCommand implements Callable<Integer> {
       BackupSummary summary = BackupSummary.of(verify(file).contents());
       node.print(
           summary,
-          (summary.isPartial() ? "the backup is intact: " : "the backup is complete and intact: ")
+          (summary.isPartial() || summary.omittedBlobs() > 0
+                  ? "the backup is intact: "
+                  : "the backup is complete and intact: ")
               + summary.text());
       return summary.isPartial() && !allowsPartial ? Exit.FAILED : Exit.DONE;
     } else if (file.equals("-")) {
@@ -115,7 +118,9 @@ public final class BackupCommand implements Callable<Integer> {
   private BackupSummary write(OutputStream out) throws IOException {
     LongConsumer pacer = rate.pacer();
     NodeClient client = node.client();
-    BackupEndpoint ring = new HttpBackupEndpoint(client, allowsPartial, includesCaches, setAside);
+    boolean includesBlobs = wantsBlobs.orElse(setAside.isEmpty());
+    HttpBackupEndpoint ring =
+        new HttpBackupEndpoint(client, allowsPartial, includesCaches, setAside);
     BlobBackup blobs = new BlobBackup(client, allowsPartial);
     Progress progress = Progress.of("bytes written");
     try {
@@ -127,9 +132,8 @@ public final class BackupCommand implements Callable<Integer> {
                   out,
                   progress.andThen(pacer)));
       progress.finish();
-      // The catalog of blobs may lie in a missing range.
-      if (!includesBlobs && !summary.lacksRanges()) {
-        blobs.warnOfAll("is not in the backup; add --blobs to include it");
+      if (setAside.isEmpty()) {
+        ring.warnOfEarlierNodes();
       }
       if (includesBlobs && summary.lacksRanges() && summary.blobs() == 0) {
         System.err.println(

@@ -14,13 +14,14 @@ record BackupSummary(
     long messages,
     long items,
     long blobs,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) long omittedBlobs,
     long bytes,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<IdRange> missing,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> missingBlobs) {
   private static final int MAX_NAMED_BLOBS = 5;
 
   BackupSummary(long records, long messages, long items, long blobs, long bytes) {
-    this(records, messages, items, blobs, bytes, List.of(), List.of());
+    this(records, messages, items, blobs, 0, bytes, List.of(), List.of());
   }
 
   static BackupSummary of(BackupContents file) {
@@ -30,6 +31,7 @@ record BackupSummary(
         counts.messages(),
         counts.items(),
         file.blobs(),
+        file.omittedBlobs(),
         file.bytes(),
         file.missing(),
         file.missingBlobs());
@@ -58,7 +60,11 @@ record BackupSummary(
   String caveat() {
     String label = "\nthe backup is partial: ";
     return (lacksRanges() ? label + PartialReads.describe(missing) : "")
-        + (missingBlobs.isEmpty() ? "" : label + describeMissingBlobs());
+        + (missingBlobs.isEmpty() ? "" : label + describeMissingBlobs())
+        + (omittedBlobs == 0
+            ? ""
+            : "\nthe backup was taken without blob content: it has only the description of "
+                + count(omittedBlobs, "blob"));
   }
 
   private String describeMissingBlobs() {

@@ -18,6 +18,7 @@ import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,8 @@ final class HttpBackupEndpoint implements BackupEndpoint {
 
   /** For a request that visits every arc of the ring. */
   private static final Duration WALK_TIMEOUT = Duration.ofMinutes(10);
+
+  private static final int FIRST_FORMAT_WITH_ONE_MOMENT = 4;
 
   private final NodeClient node;
   private final boolean isPartial;
@@ -83,21 +86,40 @@ final class HttpBackupEndpoint implements BackupEndpoint {
 
   /** Fails unless every node that responds stores the format of the pages that a restore sends. */
   void requireCurrentFormat() {
+    findNode(format -> format != Release.FORMAT)
+        .ifPresent(name -> {
+          throw CommandFailure.failed(
+              ("a restore needs format %d on all nodes, but node %s runs another version: finish"
+                      + " the upgrade, or restore with the command of the ring's version")
+                  .formatted(Release.FORMAT, name));
+        });
+  }
+
+  /** Earlier formats pause only transactions for a backup. */
+  void warnOfEarlierNodes() {
+    findNode(format -> format < FIRST_FORMAT_WITH_ONE_MOMENT)
+        .ifPresent(name ->
+            System.err.printf(
+                "warning: node %s runs an earlier version, so the backup is not of one moment;"
+                    + " take another after the upgrade%n",
+                name));
+  }
+
+  /** Returns the name of a responding node with such a format. */
+  private Optional<String> findNode(IntPredicate format) {
     Optional<String> after = Optional.empty();
     do {
       RingJson.Ring page =
           send(node.get(AdminPaths.NODES).param("after", after).timeout(WALK_TIMEOUT))
               .as(RingJson.Ring.class);
       for (NodeInfo each : page.nodes()) {
-        if (each.format() != Release.FORMAT) {
-          throw CommandFailure.failed(
-              ("a restore needs format %d on all nodes, but node %s runs another version: finish"
-                      + " the upgrade, or restore with the command of the ring's version")
-                  .formatted(Release.FORMAT, each.member().name()));
+        if (format.test(each.format())) {
+          return Optional.of(each.member().name());
         }
       }
       after = page.next();
     } while (after.isPresent());
+    return Optional.empty();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.kringle.cli.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kringle.Names;
 import io.kringle.cli.client.BoundedOperations;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
@@ -24,6 +25,9 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -84,20 +88,35 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--skip-epochs",
       paramLabel = "N",
       description =
-          "How far the restore advances record versions and fencing tokens, so that none"
-              + " issued after the backup is reused: 1 to 1024. Add 16 for each earlier restore of"
-              + " this or a later backup whose ring was then used. Default: 16.")
-  private int epochs = RestoreRun.DEFAULT_EPOCHS;
+          "Advance versions and fencing tokens by at least N epochs beyond the backup, up to 1024."
+              + " Only needed after a recovery of a newly restored ring. Default: 0.")
+  private int epochs;
+
+  @Option(
+      names = "--tokens",
+      description = "Restore the access tokens too, including those revoked since the backup.")
+  private boolean restoresTokens;
+
+  @Option(
+      names = "--sessions",
+      description = "Restore the sessions too, including those of users who have logged out since.")
+  private boolean restoresSessions;
 
   @Override
   public Integer call() throws IOException {
-    if (epochs < 1 || epochs > MAX_EPOCHS) {
+    if (epochs < 0 || epochs > MAX_EPOCHS) {
       throw CommandFailure.usage(
-          "--skip-epochs must be between 1 and " + MAX_EPOCHS + ", was " + epochs);
+          "--skip-epochs must be between 0 and " + MAX_EPOCHS + ", was " + epochs);
     }
     Path path = Path.of(file);
     if (file.equals("-") || (Files.exists(path) && !Files.isRegularFile(path))) {
       throw CommandFailure.usage("a restore reads its input twice, so it needs a regular file");
+    }
+    boolean isMerge = prefix.isPresent() || range.isPresent();
+    if (isMerge && (restoresTokens || restoresSessions)) {
+      throw CommandFailure.usage(
+          "--tokens and --sessions belong to a full restore; to merge them, pass --merge-prefix %s or %s"
+              .formatted(Names.TOKENS, Names.SESSIONS));
     }
     Arc ids = range.map(RestoreCommand::parse).orElse(Arc.CIRCLE);
     LongConsumer pacer = rate.pacer();
@@ -107,7 +126,6 @@ public final class RestoreCommand implements Callable<Integer> {
     VerifiedBackup backup = BackupCommand.verify(file);
     BackupSummary summary = BackupSummary.of(backup.contents());
     ring.requireCurrentFormat();
-    boolean isMerge = prefix.isPresent() || range.isPresent();
     if (isMerge) {
       confirmMerge();
     }
@@ -115,7 +133,12 @@ public final class RestoreCommand implements Callable<Integer> {
     ExecutorService writers = Executors.newFixedThreadPool(MAX_IN_FLIGHT);
     try (InputStream in = ProgressInputStream.open(file)) {
       RestoreRun run =
-          new RestoreRun(ring, backup, epochs, concurrently(writers), progress.andThen(pacer));
+          new RestoreRun(
+              ring,
+              backup,
+              backup.plan(Instant.now(), epochs),
+              concurrently(writers),
+              progress.andThen(pacer));
       if (isMerge) {
         long merged = run.merge(in, prefix.orElse(""), ids);
         progress.finish();
@@ -126,6 +149,8 @@ public final class RestoreCommand implements Callable<Integer> {
             "merged " + BackupSummary.count(merged, "record") + summary.caveat());
       } else {
         boolean wrotePages = run.restore(in);
+        long tokens = restoresTokens ? merge(run, Names.TOKENS) : 0;
+        long sessions = restoresSessions ? merge(run, Names.SESSIONS) : 0;
         try (InputStream again = ProgressInputStream.open(file)) {
           run.restoreBlobs(
               again,
@@ -133,12 +158,18 @@ public final class RestoreCommand implements Callable<Integer> {
                   blobs.restore(blob, content, backup.nameOfUndescribedBlob(blob.id())));
         }
         progress.finish();
-        report(summary, wrotePages, blobs);
+        report(summary, wrotePages, tokens + sessions, blobs);
       }
     } finally {
       writers.shutdownNow();
     }
     return Exit.DONE;
+  }
+
+  private long merge(RestoreRun run, String keys) throws IOException {
+    try (InputStream in = ProgressInputStream.open(file)) {
+      return run.merge(in, keys, Arc.CIRCLE);
+    }
   }
 
   /** Fails if the operator declines the merge, or cannot be asked. */
@@ -183,23 +214,34 @@ public final class RestoreCommand implements Callable<Integer> {
     return new Arc(Id.ofHex(range.substring(0, dots)), Id.ofHex(range.substring(dots + 2)));
   }
 
-  private void report(BackupSummary summary, boolean wrotePages, BlobBackup blobs) {
+  private void report(BackupSummary summary, boolean wrotePages, long merged, BlobBackup blobs) {
     if (wrotePages) {
       node.print(summary, "restored " + summary.text());
-      RevokedTokens.warn();
-      if (summary.blobs() == 0) {
+      if (!restoresTokens || !restoresSessions) {
+        System.err.println(
+            "note: access tokens come back only with --tokens, and sessions only with --sessions");
+      }
+      if (summary.omittedBlobs() > 0) {
         blobs.warnOfAll(
             "was not in the backup; the ring adopts the files in kept blobs/ directories, and"
                 + " kringle status then names the blobs that you must put again or delete");
       }
     } else {
       long count = blobs.copied();
+      List<String> added = new ArrayList<>();
+      if (merged > 0) {
+        added.add(BackupSummary.count(merged, "record"));
+      }
+      if (count > 0) {
+        added.add(BackupSummary.count(count, "missing blob"));
+      }
       node.print(
-          new BackupSummary(0, 0, 0, count, 0),
+          new BackupSummary(merged, 0, 0, count, 0),
           "the ring was already restored from this backup; "
-              + (count == 0
-                  ? "nothing was written"
-                  : "added " + BackupSummary.count(count, "missing blob")));
+              + (added.isEmpty() ? "nothing was written" : "added " + String.join(" and ", added)));
+    }
+    if (restoresTokens) {
+      RevokedTokens.warn();
     }
   }
 }

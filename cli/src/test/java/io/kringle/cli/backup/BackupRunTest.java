@@ -12,8 +12,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -39,9 +40,8 @@ final class BackupRunTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void eachSectionIsOneSnapshotWhileArcsSplitMergeAndChangeLeaders(long seed) throws IOException {
-    Map<String, Integer> roundOfSection = new HashMap<>();
-    Map<String, Integer> expected = new HashMap<>();
+  void backupIsOneMomentWhileArcsSplitMergeAndChangeLeaders(long seed) throws IOException {
+    Map<Optional<String>, Integer> roundOfCut = new LinkedHashMap<>();
     byte[] file;
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(4).seed(seed).start()) {
       KringleStore store = ring.node(0).store();
@@ -51,14 +51,7 @@ final class BackupRunTest {
       SimulatedEndpoint endpoint = new SimulatedEndpoint(ring);
       endpoint.afterRead =
           page -> {
-            if (page.first()) {
-              roundOfSection.put(page.from(), round.get());
-            }
-            for (int i = 0; page.last() && i < KEYS; i++) {
-              if (contains(page, ring.node(0).ring().idOf("key/" + i))) {
-                assertThat(expected.put("key/" + i, roundOfSection.get(page.from()))).isNull();
-              }
-            }
+            roundOfCut.putIfAbsent(page.cut(), round.get());
             if (round.get() < 6) {
               disturb(ring, round.get(), random);
               writeRound(store, round.incrementAndGet());
@@ -68,21 +61,12 @@ final class BackupRunTest {
     }
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {
       new SimulatedEndpoint(ring).restore(file);
-      Map<String, Integer> actual = new HashMap<>();
-      for (String key : expected.keySet()) {
-        byte[] value = ring.node(0).store().get(key).await().value().orElseThrow();
-        actual.put(key, ByteBuffer.wrap(value).getInt());
+      int expected = List.copyOf(roundOfCut.values()).getLast();
+      for (int i = 0; i < KEYS; i++) {
+        byte[] value = ring.node(0).store().get("key/" + i).await().value().orElseThrow();
+        assertThat(ByteBuffer.wrap(value).getInt()).isEqualTo(expected);
       }
-      assertThat(actual).hasSize(KEYS).isEqualTo(expected);
     }
-  }
-
-  private static boolean contains(BackupService.Page page, String id) {
-    boolean isAfterStart = id.compareTo(page.from()) >= 0;
-    boolean isBeforeEnd = id.compareTo(page.to()) < 0;
-    return page.from().compareTo(page.to()) < 0
-        ? isAfterStart && isBeforeEnd
-        : isAfterStart || isBeforeEnd;
   }
 
   private static void disturb(SimulatedRing<Kringle> ring, int round, Random random) {
@@ -100,7 +84,7 @@ final class BackupRunTest {
   }
 
   @Test
-  void aStalledBackupLosesItsSnapshotAndStartsTheSectionAgain() throws IOException {
+  void aStalledBackupLosesItsSnapshotAndStartsAgain() throws IOException {
     byte[] file;
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {
       Kringle node = ring.node(0);

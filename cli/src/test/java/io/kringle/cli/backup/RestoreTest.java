@@ -12,6 +12,7 @@ import io.kringle.KringleFuture;
 import io.kringle.KringleQueue;
 import io.kringle.KringleStore;
 import io.kringle.Lease;
+import io.kringle.Names;
 import io.kringle.Retention;
 import io.kringle.SagaState;
 import io.kringle.Schedule;
@@ -19,6 +20,7 @@ import io.kringle.StoreChange;
 import io.kringle.StoreEntry;
 import io.kringle.SubscribeOptions;
 import io.kringle.TaskOptions;
+import io.kringle.TaskRequest;
 import io.kringle.WriteCondition;
 import io.kringle.auth.Authenticator.Verdict;
 import io.kringle.auth.ClientAuthenticator;
@@ -27,6 +29,7 @@ import io.kringle.auth.Tokens;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
+import io.kringle.common.RequestKey;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.node.Schemas;
@@ -38,6 +41,8 @@ import io.kringle.replication.messages.stored.Stored;
 import io.kringle.ring.Codec;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
+import io.kringle.store.GatewayStore;
+import io.kringle.tasks.KeyedEnqueues;
 import io.kringle.tasks.messages.TaskItem.OpenTask;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testkit.Simulation;
@@ -85,6 +90,14 @@ final class RestoreTest {
     return ring;
   }
 
+  /** Returns a new ring whose time of day is this much after that of another. */
+  private SimulatedRing<Kringle> ring(int nodes, Duration after, SimulatedRing<Kringle> other) {
+    Instant now = other.node(0).clock().now().plus(after);
+    SimulatedRing<Kringle> ring = ring(nodes);
+    ring.timeOfDay(now);
+    return ring;
+  }
+
   @AfterEach
   void checkInvariants() {
     rings.forEach(SimulatedRing::close);
@@ -109,7 +122,7 @@ final class RestoreTest {
     long later = before.put("typed", "later").await().version();
     long created = before.put("new", "later").await().version();
 
-    SimulatedRing<Kringle> restored = ring(2);
+    SimulatedRing<Kringle> restored = ring(2, SECOND, original);
     assertThat(new SimulatedEndpoint(restored).restore(file)).isTrue();
 
     KringleStore after = restored.node(1).store();
@@ -126,14 +139,104 @@ final class RestoreTest {
     restored.run(Duration.ofSeconds(20));
     assertThat(after.get("brief").await().isPresent()).isFalse();
 
-    SimulatedRing<Kringle> third = ring(1);
+    SimulatedRing<Kringle> third = ring(1, SECOND, restored);
     new SimulatedEndpoint(third).restore(backup(restored));
     assertThat(third.node(0).store().put("never", "v").await().version())
         .isGreaterThan(after.put("typed", "again").await().version());
   }
 
   @Test
-  void accessTokensReturnAsTheyWereAtTheBackupAndCanBeRevoked() throws IOException {
+  void secondRestoreOfABackupExceedsTheVersionsAndTokensOfTheFirst() throws IOException {
+    SimulatedRing<Kringle> earlier = ring(1);
+    earlier.node(0).store().put("report", "old").await();
+    byte[] file = backup(earlier);
+    long version = 0;
+    long token = 0;
+
+    for (int i = 0; i < 3; i++) {
+      SimulatedRing<Kringle> restored = ring(1, SECOND, earlier);
+      new SimulatedEndpoint(restored).restore(i == 1 ? backup(earlier) : file);
+      Kringle node = restored.node(0);
+
+      assertThat(node.store().get("report").await().version()).isGreaterThan(version);
+      version = node.store().put("report", "new").await().version();
+      Lease lease = node.leases().acquire("importer", SECOND, MINUTE).await();
+      assertThat(lease.token()).isGreaterThan(token).isLessThan(1L << 53);
+      token = lease.token();
+      earlier = restored;
+    }
+  }
+
+  @Test
+  void whatHasExpiredSinceTheBackupIsGoneAndWhatIsDueRuns() throws IOException {
+    SimulatedRing<Kringle> original = ring(1);
+    Kringle before = original.node(0);
+    before.store().put("reset-code", "4711", MINUTE).await();
+    before.store().put("offer", "v", HOUR.multipliedBy(2)).await();
+    before.topics().setRetention("news", Retention.ofAge(MINUTE)).await();
+    before.topics().publish("news", "stale").await();
+    KringleQueue<String> queue = before.tasks().queue("jobs", String.class);
+    queue.enqueue("due", TaskOptions.in(MINUTE.multipliedBy(30))).await();
+    queue.enqueue("expired", TaskOptions.DEFAULT.expireAfter(MINUTE)).await();
+    queue.enqueue("later", TaskOptions.in(HOUR.multipliedBy(2))).await();
+    byte[] file = backup(original);
+
+    SimulatedRing<Kringle> restored = ring(1, HOUR, original);
+    new SimulatedEndpoint(restored).restore(file);
+
+    Kringle after = restored.node(0);
+    assertThat(after.store().get("reset-code").await().isPresent()).isFalse();
+    assertThat(after.store().get("offer").await().timeToLive().orElseThrow())
+        .isBetween(HOUR.minusSeconds(5), HOUR);
+    assertThat(after.topics().describe("news").await().orElseThrow().messages()).isZero();
+    List<String> done = new CopyOnWriteArrayList<>();
+    after.tasks().queue("jobs", String.class).work(done::add);
+    restored.run(Duration.ofSeconds(10));
+    assertThat(done).containsExactly("due");
+  }
+
+  @Test
+  void retryOfAWriteThatTheBackupHoldsHasNoEffect() throws IOException {
+    SimulatedRing<Kringle> original = ring(1);
+    List<Object> first = writeOnce(original);
+    byte[] file = backup(original);
+
+    SimulatedRing<Kringle> restored = ring(1, HOUR, original);
+    new SimulatedEndpoint(restored).restore(file);
+    restored.run(MINUTE);
+
+    assertThat(writeOnce(restored)).isEqualTo(first);
+  }
+
+  private static List<Object> writeOnce(SimulatedRing<Kringle> ring) {
+    Kringle node = ring.node(0);
+    RequestKey key = RequestKey.of("visit-81", "", new byte[0]);
+    return List.of(
+        node.feature(KeyedEnqueues.class)
+            .enqueueAll("jobs", List.of(new TaskRequest<>(new byte[1], TaskOptions.DEFAULT)), key)
+            .getFirst()
+            .await()
+            .id(),
+        node.feature(GatewayStore.class).once(key).increment("visits", 1).await(),
+        node.topics().publishOnce("news", "once", new byte[1]).await().sequence());
+  }
+
+  @Test
+  void sessionsReturnOnlyOnRequest() throws IOException {
+    SimulatedRing<Kringle> original = ring(1);
+    original.node(0).store().put(".session/shop/ann", "logged in", HOUR).await();
+    byte[] file = backup(original);
+    SimulatedEndpoint endpoint = new SimulatedEndpoint(ring(1));
+
+    endpoint.restore(file);
+
+    assertThat(rings.getLast().node(0).store().count(".session/").await()).isZero();
+    assertThat(endpoint.merge(file, "")).isZero();
+    assertThat(endpoint.merge(file, Names.SESSIONS)).isOne();
+  }
+
+  @Test
+  void accessTokensReturnOnlyOnRequestAndCanBeRevoked() throws IOException {
     SimulatedRing<Kringle> original = ring(1);
     Tokens before = new Tokens(original.node(0).store());
     Grant shop =
@@ -149,6 +252,8 @@ final class RestoreTest {
     assertThat(connect(restored, late)).isInstanceOf(Verdict.Rejected.class);
 
     new SimulatedEndpoint(restored).restore(file);
+    assertThat(connect(restored, late)).isInstanceOf(Verdict.Rejected.class);
+    new SimulatedEndpoint(restored).merge(file, Names.TOKENS);
 
     assertThat(connect(restored, early)).isInstanceOf(Verdict.Rejected.class);
     assertThat(connect(restored, late)).isEqualTo(new Verdict.Accepted(issued));
@@ -207,7 +312,7 @@ final class RestoreTest {
   }
 
   @Test
-  void workersStartAfterTheRestoreAndDelaysKeepTheirRemainingTime() throws IOException {
+  void workersStartAfterTheRestoreAndDelaysContinue() throws IOException {
     SimulatedRing<Kringle> original = ring(2);
     KringleQueue<String> before = original.node(0).tasks().queue("jobs", String.class);
     before.enqueue("running", TaskOptions.DEFAULT.maxAttempts(1)).await();
@@ -220,7 +325,7 @@ final class RestoreTest {
     SimulatedRing<Kringle> restored = ring(3);
     List<String> done = new CopyOnWriteArrayList<>();
     restored.node(1).tasks().queue("jobs", String.class).work(done::add);
-    restored.run(MINUTE);
+    restored.run(Duration.ofSeconds(10));
     SimulatedEndpoint endpoint = new SimulatedEndpoint(restored);
     endpoint.afterWrite =
         () -> {
@@ -277,12 +382,12 @@ final class RestoreTest {
   }
 
   @Test
-  void leasesAreFreeAndTheirTokensExceedAllThatTheOriginalIssued() throws IOException {
+  void heldLeaseBlocksItsNameForOneTimeToLiveAndTokensRise() throws IOException {
     SimulatedRing<Kringle> original = ring(1);
     Kringle before = original.node(0);
-    before.leases().acquire("held", HOUR, SECOND).await();
+    before.leases().acquire("held", MINUTE.multipliedBy(5), SECOND).await();
     before.leases().pool("gpus").add("gpu-0").await();
-    before.leases().pool("gpus").acquire(HOUR, SECOND).await();
+    before.leases().pool("gpus").acquire(MINUTE, SECOND).await();
     byte[] file = backup(original);
     long later = before.leases().acquire("unused", HOUR, SECOND).await().token();
 
@@ -290,11 +395,11 @@ final class RestoreTest {
     new SimulatedEndpoint(restored).restore(file);
 
     Kringle after = restored.node(1);
-    assertThat(after.leases().status("held").await()).isEmpty();
-    for (String name : List.of("held", "unused")) {
-      assertThat(after.leases().acquire(name, HOUR, MINUTE).await().token())
-          .isGreaterThan(later + (15L << 42));
-    }
+    assertThat(after.leases().acquire("unused", HOUR, MINUTE).await().token()).isGreaterThan(later);
+    restored.run(MINUTE.multipliedBy(4));
+    assertThat(after.leases().tryAcquire("held", HOUR).await()).isEmpty();
+    restored.run(MINUTE);
+    assertThat(after.leases().acquire("held", HOUR, MINUTE).await().token()).isGreaterThan(later);
     Lease gpu = after.leases().pool("gpus").acquire(HOUR, MINUTE).await();
     assertThat(gpu.resource()).isEqualTo("gpu-0");
   }

@@ -58,8 +58,9 @@ final class SimulatedEndpoint implements BackupEndpoint {
   }
 
   private RestoreRun run(byte[] file) throws IOException {
-    return new RestoreRun(
-        this, verify(file), RestoreRun.DEFAULT_EPOCHS, RestoreRun.Writers.SEQUENTIAL, bytes -> {});
+    VerifiedBackup backup = verify(file);
+    RestorePlan plan = backup.plan(ring.node(0).clock().now(), 0);
+    return new RestoreRun(this, backup, plan, RestoreRun.Writers.SEQUENTIAL, bytes -> {});
   }
 
   @Override

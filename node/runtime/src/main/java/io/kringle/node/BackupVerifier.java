@@ -19,6 +19,7 @@ import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.spi.RestorePlan;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -51,6 +52,7 @@ public final class BackupVerifier {
   private final Blobs blobs = new Blobs();
   private long version;
   private int recoveries;
+  private long wallClock;
 
   /**
    * The amount of data in a backup.
@@ -133,14 +135,18 @@ public final class BackupVerifier {
 
     version = Math.max(version, content.version());
     recoveries = Math.max(recoveries, content.recoveries());
+    wallClock = Math.max(wallClock, content.wallClock());
     content.rows().forEach(row -> check(current, row));
   }
 
-  /** Returns a page with only those rows of the given one that lie in a range. */
-  public byte[] select(byte[] encoded, Arc range) {
+  /** Returns a page with only the rows that have a prefix and lie in a range; empty without any. */
+  public Optional<byte[]> select(byte[] encoded, String prefix, Arc range) {
     Content content = decode(encoded);
-    return codec.encode(
-        content.with(content.rows().stream().filter(row -> range.contains(row.id())).toList()));
+    List<Row> rows =
+        content.rows().stream()
+            .filter(row -> row.key().startsWith(prefix) && range.contains(row.id()))
+            .toList();
+    return rows.isEmpty() ? Optional.empty() : Optional.of(codec.encode(content.with(rows)));
   }
 
   private Content decode(byte[] encoded) {
@@ -154,6 +160,11 @@ public final class BackupVerifier {
   private void check(Section in, Row row) {
     Id id = row.id();
     Id from = in.range.from();
+    if (row.value() instanceof Stored.WriteReceipt) {
+      // That of an unfinished transaction follows its record at once, so they have no order.
+      require(in.range.contains(id), "its rows are out of order");
+      return;
+    }
     int order = id.minus(from).compareTo(in.lastId.minus(from));
     require(
         in.range.contains(id) && (order > 0 || (order == 0 && isAfter(row.key(), in.lastKey))),
@@ -247,9 +258,16 @@ public final class BackupVerifier {
     return counts;
   }
 
-  /** Returns the plan for a restore that skips this many epochs beyond the backup. */
-  public RestorePlan plan(long backup, int epochs) {
-    return RestorePlan.skipping(epochs, backup, version, recoveries);
+  /**
+   * Returns the plan for a restore now, which skips at least this many epochs beyond the backup.
+   */
+  public RestorePlan plan(long backup, Instant now, int epochs) {
+    RestorePlan skipping = RestorePlan.skipping(epochs, backup, version, recoveries);
+    long least = Math.max(version + 1, skipping.versionBase());
+    return RestorePlan.at(
+        now,
+        Instant.ofEpochMilli(wallClock),
+        new RestorePlan(backup, least, skipping.recoveries()));
   }
 
   private static void require(boolean condition, String fault) {

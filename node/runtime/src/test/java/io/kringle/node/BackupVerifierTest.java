@@ -19,6 +19,7 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.spi.RestorePlan;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -184,7 +185,7 @@ final class BackupVerifierTest {
   void selectsTheRowsOfARange() {
     byte[] both = page(BackupRows.clock(LOW, 0), BackupRows.clock(HIGH, 0));
 
-    assertThat(verifier.select(both, new Arc(HIGH, LOW)))
+    assertThat(verifier.select(both, "", new Arc(HIGH, LOW)).orElseThrow())
         .isEqualTo(page(BackupRows.clock(HIGH, 0)));
   }
 
@@ -193,9 +194,9 @@ final class BackupVerifierTest {
     verifier.startSection(Arc.CIRCLE);
     verifier.page(CODEC.encode(new Content(0, 0, 3L << 40, 4, List.of())));
     verifier.page(page(record(0)));
-    assertThat(verifier.plan(9, 1)).isEqualTo(new RestorePlan(9, 4L << 40, 5));
+    assertThat(verifier.plan(9, Instant.EPOCH, 0)).isEqualTo(new RestorePlan(9, 19L << 40, 20));
 
     verifier.page(page(record(1, 6L << 40, Optional.empty())));
-    assertThat(verifier.plan(9, 1)).isEqualTo(new RestorePlan(9, 7L << 40, 5));
+    assertThat(verifier.plan(9, Instant.EPOCH, 1)).isEqualTo(new RestorePlan(9, 23L << 40, 21));
   }
 }

@@ -7,6 +7,7 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -48,7 +49,7 @@ final class LiveBackupsTest {
   @Test
   void aRestoreClosesTheRingUntilItHasWrittenAllRecords() {
     List<byte[]> pages = backUp("a", "b");
-    RestorePlan plan = verifier.plan(7, 1);
+    RestorePlan plan = verifier.plan(7, Instant.EPOCH, 0);
 
     target.get(backups.begin(plan));
     pages.forEach(page -> target.get(backups.write(plan, page)));
@@ -63,7 +64,7 @@ final class LiveBackupsTest {
   @Test
   void aMergeWritesOnlyTheKeysWithItsPrefix() {
     List<byte[]> pages = backUp("in/a", "out/a");
-    RestorePlan plan = verifier.plan(7, 1);
+    RestorePlan plan = verifier.plan(7, Instant.EPOCH, 0);
 
     int merged =
         pages.stream().mapToInt(page -> target.get(backups.merge(plan, "in/", page))).sum();

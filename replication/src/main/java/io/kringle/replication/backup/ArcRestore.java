@@ -89,8 +89,7 @@ public final class ArcRestore {
       done.accept(new BackupMessage.Declined(Failure.Kind.REFUSED, obstacle.get()));
       return;
     }
-    if ((step == Step.VERIFY || step == Step.FINISH)
-        && hasMark(new RestoreMark(request.plan(), false))) {
+    if ((step == Step.VERIFY || step == Step.FINISH) && hasMark(request.plan(), false)) {
       Optional<ClientMessage.Reply> unverified = verifyLedgers();
       if (unverified.isPresent()) {
         done.accept(unverified.get());
@@ -111,8 +110,7 @@ public final class ArcRestore {
     boolean isPartial = step == Step.CLOSE && !purgeDisposable();
     replyWhenApplied(
         () ->
-            new BackupMessage.StepTaken(
-                replica.range(), hasMark(new RestoreMark(request.plan(), true)), isPartial),
+            new BackupMessage.StepTaken(replica.range(), hasMark(request.plan(), true), isPartial),
         done);
   }
 
@@ -177,22 +175,22 @@ public final class ArcRestore {
     return verifier.filter(LedgerVerifier::isCurrent).orElseGet(() -> new LedgerVerifier(replica));
   }
 
-  private boolean hasMark(RestoreMark mark) {
-    return replica.marks().restore().filter(mark::equals).isPresent();
+  private boolean hasMark(RestorePlan plan, boolean isFinished) {
+    return replica.marks().restore().filter(mark -> mark.is(plan, isFinished)).isPresent();
   }
 
   private Optional<String> obstacle(RestorePlan plan, Step step) {
     Optional<RestoreMark> mark = replica.marks().restore();
     if (step == Step.CANCEL
         || step == Step.RESERVE
-        || mark.filter(each -> each.plan().equals(plan)).isPresent()) {
+        || mark.filter(each -> each.plan().backup() == plan.backup()).isPresent()) {
       return Optional.empty();
     }
     if (mark.isPresent()) {
       return Optional.of(
           mark.get().isFinished()
               ? "the ring is not empty: it was restored from another backup" + WAY_OUT
-              : "an earlier restore with a different backup or different options is unfinished;"
+              : "an earlier restore with a different backup is unfinished;"
                   + " repeat that restore, or restore into a new ring");
     }
     return step == Step.FINISH || step == Step.VERIFY
@@ -284,7 +282,7 @@ public final class ArcRestore {
     if (request.isMerge() && leader.isClosed()) {
       return declined(Failure.Kind.REFUSED, "a restore is unfinished; repeat that restore first");
     }
-    if (!request.isMerge() && !hasMark(new RestoreMark(request.plan(), false))) {
+    if (!request.isMerge() && !hasMark(request.plan(), false)) {
       return declined(Failure.Kind.REFUSED, "the restore has not begun, or is already finished");
     }
     Optional<ClientMessage.Reply> refusal =

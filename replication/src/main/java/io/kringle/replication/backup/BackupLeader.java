@@ -6,15 +6,15 @@ import io.kringle.replication.arcs.leader.DecodedRow;
 import io.kringle.replication.arcs.leader.LeaderDuty;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.raft.Replica;
-import io.kringle.replication.records.RecordLeader;
 import io.kringle.replication.service.collections.CollectionHandlers;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Lets backups read a key range that this node leads, and restores write to it. */
 public final class BackupLeader implements LeaderDuty {
-  public final DecisionPause pause;
+  final CommitPause pause;
 
   final ArcRestore restore;
 
@@ -23,10 +23,9 @@ public final class BackupLeader implements LeaderDuty {
 
   BackupLeader(ArcLeader leader, CollectionHandlers handlers) {
     this.leader = leader;
-    this.pause = new DecisionPause(leader.replica.node.world, leader.replica::range);
+    this.pause = new CommitPause(leader.replica.node.world, leader.leadership);
     this.restore = new ArcRestore(leader, handlers);
     this.wasRestoring = leader.replica.marks().isClosed();
-    leader.duty(RecordLeader.class).pauseDecisionsWhile(pause::isActive);
   }
 
   /** Lets a backup read the replica at a moment when it has every acknowledged write. */
@@ -35,13 +34,14 @@ public final class BackupLeader implements LeaderDuty {
     leader.readIndex(leader.unlessClosed(reply -> read.accept(leader.replica, reply)), done);
   }
 
-  /** Pauses decisions for a backup, and replies when those in the log are applied. */
+  /** Pauses commits for a backup. */
   void pause(CutMessage.Pause request, Consumer<ClientMessage.Reply> done) {
     if (leader.isClosed()) {
       done.accept(new ClientMessage.Restoring());
     } else if (leader.leadership.mayPropose()) {
-      CutMessage.Paused paused = new CutMessage.Paused(pause.begin());
-      leader.readAfterLog(reply -> reply.accept(paused), done);
+      OptionalLong token = pause.begin(request.isLong());
+      done.accept(
+          token.isPresent() ? new CutMessage.Paused(token.getAsLong()) : new ClientMessage.Busy());
     } else {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
     }
@@ -59,11 +59,6 @@ public final class BackupLeader implements LeaderDuty {
   void restoreStep(BackupMessage.TakeStep request, Consumer<ClientMessage.Reply> done) {
     leader.inAnyOrder(
         0, from -> restore.dryRun(from, request.step()), () -> restore.step(request, done), done);
-  }
-
-  @Override
-  public void applied(List<DecodedRow> rows) {
-    pause.expire();
   }
 
   @Override

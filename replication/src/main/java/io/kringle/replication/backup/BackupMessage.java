@@ -10,7 +10,6 @@ import io.kringle.replication.messages.stored.RestoreMark;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
-import io.kringle.replication.requests.ArcWalk;
 import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -80,12 +79,13 @@ public sealed interface BackupMessage extends ClientMessage {
   }
 
   /**
-   * Requests a page. Its encoding is also the cursor that clients hold.
+   * Requests a page of a snapshot.
    *
-   * @param backup drawn at the start; without a cut, a node keeps one snapshot per backup
-   * @param at the first id of the section; for the first section, any id of its arc
-   * @param end the id at which the backup ends; empty in the first section
-   * @param after the last row that was read; empty to take a new snapshot
+   * @param backup drawn at the start
+   * @param at the first id of the section
+   * @param end unused
+   * @param after the last row that was read; without it, the reply is {@link
+   *     CutMessage.CutRequired}
    */
   record ReadPage(
       long backup,
@@ -93,24 +93,7 @@ public sealed interface BackupMessage extends ClientMessage {
       Optional<Id> end,
       Optional<Bookmark> after,
       @Added boolean includesDisposable)
-      implements BackupMessage, SentOnce {
-    /**
-     * Returns the section that this request reads, given the arc or skipped range of its first id.
-     */
-    Arc section(Arc whole) {
-      return end.map(last -> ArcWalk.firstPiece(new Arc(at, last), whole)).orElse(whole);
-    }
-
-    /** Returns the request for the first page of a section. */
-    static ReadPage start(long backup, Id at, Optional<Id> end, boolean includesDisposable) {
-      return new ReadPage(backup, at, end, Optional.empty(), includesDisposable);
-    }
-
-    /** Returns the request for another page of this section. */
-    public ReadPage resumingAt(Optional<Bookmark> bookmark) {
-      return new ReadPage(backup, at, end, bookmark, includesDisposable);
-    }
-  }
+      implements BackupMessage, SentOnce {}
 
   /** A storage key in a snapshot, whose number the leader has drawn; empty before the first row. */
   record Bookmark(long snapshot, String key) {}

@@ -103,6 +103,11 @@ public final class BackupRows {
           && state.expires() >= 0
           && state.fence() >= 0;
     }
+    if (row.value() instanceof Stored.WriteReceipt receipt) {
+      return StorageKeys.isWriteReceipt(key)
+          && key.length() <= Stored.WriteReceipt.BYTES
+          && isNumber(receipt.expires());
+    }
     if (row.value() instanceof LedgerHead head) {
       return key.equals(StorageKeys.ofLedger(row.id()))
           // The numbers of later items must be in range too.

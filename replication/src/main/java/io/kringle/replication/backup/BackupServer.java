@@ -55,10 +55,7 @@ public final class BackupServer {
   /** A former leader still serves the snapshots that it has taken. */
   private void readPage(BackupMessage.ReadPage request, Consumer<Reply> reply) {
     if (request.after().isEmpty()) {
-      server
-          .leading(request.at(), BackupLeader.class, reply)
-          .ifPresent(here ->
-              here.snapshot((replica, done) -> snapshots.start(replica, request, done), reply));
+      reply.accept(new CutMessage.CutRequired());
     } else if (!snapshots.resume(request.backup(), request.after().get(), reply)) {
       reply.accept(
           server.leads(request.at()) ? new SnapshotLost() : server.elsewhere(request.at()));

@@ -6,7 +6,6 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Epochs;
 import io.kringle.replication.arcs.RaftGroups;
 import io.kringle.replication.backup.BackupMessage.Bookmark;
-import io.kringle.replication.backup.BackupMessage.ReadPage;
 import io.kringle.replication.backup.BackupMessage.Row;
 import io.kringle.replication.context.BackgroundReads;
 import io.kringle.replication.context.BackgroundReads.Priority;
@@ -36,7 +35,7 @@ import java.util.function.Consumer;
  * belongs to the node, not to a replica, so it survives splits and merges.
  *
  * <p>Invariant: the snapshots belong to at most {@value #MAX_OPEN} backups, and each has a timer
- * that closes it. A backup has one snapshot here, or one for each of its sections in a cut.
+ * that closes it. A backup has one snapshot for each of its sections.
  */
 public final class BackupSnapshots {
   private static final int MAX_OPEN = 8;
@@ -71,7 +70,6 @@ public final class BackupSnapshots {
     final long number = node.world.random().nextLong();
     final ArcStorage.View view = node.storage.view();
     final long backup;
-    final boolean isOfCut;
     final Arc range;
     final boolean includesDisposable;
     final BackupMessage.Content header;
@@ -80,9 +78,8 @@ public final class BackupSnapshots {
     /** Answers the request whose page is being read, if any, and ends that reading. */
     Consumer<ClientMessage.Reply> respond = none -> {};
 
-    Snapshot(Replica replica, long backup, boolean isOfCut, Arc range, boolean includesDisposable) {
+    Snapshot(Replica replica, long backup, Arc range, boolean includesDisposable) {
       this.backup = backup;
-      this.isOfCut = isOfCut;
       this.range = range;
       this.includesDisposable = includesDisposable;
       this.header = header(replica);
@@ -103,7 +100,7 @@ public final class BackupSnapshots {
     /** Jumps over the rest of a disposable collection, unless the backup includes it. */
     List<ArcStorage.StoredRecord> scan(
         Codec codec, Optional<ArcStorage.RecordKey> after, int maxBytes) {
-      return RecordRows.scan(
+      return RecordRows.scanWithReceipts(
           codec,
           view::scan,
           range,
@@ -136,29 +133,6 @@ public final class BackupSnapshots {
     return Optional.of(bookmark.key()).filter(key -> !key.isEmpty()).map(StorageKeys::of);
   }
 
-  /**
-   * Takes a snapshot of a replica whose leadership is confirmed, and replies with the first page.
-   */
-  void start(Replica replica, ReadPage request, Consumer<ClientMessage.Reply> done) {
-    Arc arc = replica.range();
-    if (!arc.contains(request.at())) {
-      done.accept(ClientMessage.NotLeader.UNKNOWN);
-      return;
-    }
-    of(request.backup()).forEach(Snapshot::close);
-    if (replica.marks().hasTransactions()) {
-      done.accept(new CutMessage.CutRequired());
-    } else if (isFull(request.backup())) {
-      done.accept(OVERLOADED);
-    } else {
-      Snapshot snapshot =
-          new Snapshot(
-              replica, request.backup(), false, request.section(arc), request.includesDisposable());
-      open.put(snapshot.number, snapshot);
-      page(snapshot, Optional.empty(), done);
-    }
-  }
-
   /** Takes the snapshot of one section of a cut, from a replica whose leadership is confirmed. */
   ClientMessage.Reply take(Replica replica, CutMessage.TakeSnapshot request) {
     if (!replica.range().covers(request.range())) {
@@ -168,8 +142,7 @@ public final class BackupSnapshots {
       return OVERLOADED;
     }
     Snapshot snapshot =
-        new Snapshot(
-            replica, request.backup(), true, request.range(), request.includesDisposable());
+        new Snapshot(replica, request.backup(), request.range(), request.includesDisposable());
     open.put(snapshot.number, snapshot);
     snapshot.closeAfter(IDLE_TIMEOUT);
     return new CutMessage.Held(node.self().id(), snapshot.number);
@@ -249,7 +222,7 @@ public final class BackupSnapshots {
       snapshot.close();
       groups.at(id).ifPresent(group -> group.replica.damaged(id));
     } else {
-      snapshot.closeAfter(page.next().isPresent() || snapshot.isOfCut ? IDLE_TIMEOUT : LINGER);
+      snapshot.closeAfter(IDLE_TIMEOUT);
       snapshot.respond.accept(
           new BackupMessage.PageReply(
               snapshot.range, snapshot.header.with(page.rows()), page.next()));
@@ -271,6 +244,10 @@ public final class BackupSnapshots {
       Optional<Stored> value = RecordChecksum.open(codec, each.record());
       if (value.isEmpty()) {
         return new Page(List.of(), Optional.empty(), Optional.of(each.id()));
+      }
+      if (value.get() instanceof Stored.WriteReceipt receipt
+          && receipt.expires() < snapshot.header.time()) {
+        continue;
       }
       BackupRows.of(previous, each, value.get())
           .forEach(row -> rows.add(withIntent(row, value.get())));

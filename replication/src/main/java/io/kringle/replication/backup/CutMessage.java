@@ -3,6 +3,7 @@ package io.kringle.replication.backup;
 import io.kringle.common.Ranges;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Schema;
@@ -11,19 +12,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A request or reply by which a backup takes snapshots of all key ranges that agree on which
- * transactions are committed (a <em>consistent cut</em>). See
- * docs/internals/backup.md#transactions.
+ * A request or reply by which a backup takes snapshots of all key ranges as of one moment (a
+ * <em>consistent cut</em>). See docs/internals/backup.md#one-moment.
  */
 public sealed interface CutMessage extends ClientMessage {
 
-  /** Tells a backup without a cut that the arc has seen transactions, so that it needs one. */
+  /** Tells a node of format 2 or 3, which first tries to copy each arc alone, to take a cut. */
   record CutRequired() implements CutMessage, Reply {}
 
-  /** Asks the leader of a range to commit and apply no intent for a moment. */
-  record Pause(Arc range) implements CutMessage, SentOnce {}
+  /** Asks the leader of a range to commit nothing for a moment, or for some seconds. */
+  record Pause(Arc range, @Added boolean isLong) implements CutMessage, SentOnce {}
 
-  /** The pause has begun, and all earlier entries are applied. */
+  /** The pause has begun. */
   record Paused(long token) implements CutMessage, Reply {}
 
   /** Takes a snapshot of a range, and ends its pause, which must have lasted until now. */

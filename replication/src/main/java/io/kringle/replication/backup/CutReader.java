@@ -1,9 +1,12 @@
 package io.kringle.replication.backup;
 
 import io.kringle.common.Callbacks;
+import io.kringle.common.Deduplication;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.Edit.Settle;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.backup.BackupMessage.Bookmark;
 import io.kringle.replication.backup.BackupMessage.Content;
 import io.kringle.replication.backup.BackupMessage.PageReply;
@@ -13,6 +16,8 @@ import io.kringle.replication.backup.CutMessage.Cursor;
 import io.kringle.replication.backup.CutMessage.Held;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.Intent;
+import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.ring.Arc;
@@ -27,6 +32,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Reads one page of a backup from snapshots of all key ranges, and completes or drops the writes of
@@ -71,8 +77,12 @@ final class CutReader {
     Arc range = cursor.range(cursor.position());
     Bookmark after = new Bookmark(held.get().snapshot(), cursor.after().orElse(""));
     ReadPage request =
-        ReadPage.start(cursor.backup(), range.from(), Optional.empty(), cursor.includesDisposable())
-            .resumingAt(Optional.of(after));
+        new ReadPage(
+            cursor.backup(),
+            range.from(),
+            Optional.empty(),
+            Optional.of(after),
+            cursor.includesDisposable());
     ask(
         held.get(),
         request,
@@ -90,29 +100,33 @@ final class CutReader {
     Optional<String> nextKey = reply.next().map(Bookmark::key);
     Consumer<List<Row>> finish =
         rows -> done.accept(Result.ok(page(cursor, Optional.of(content.with(rows)), nextKey)));
-    Callbacks.<Row, Result<Optional<Row>>>gather(
+    Callbacks.<Row, Result<Optional<List<Row>>>>gather(
         content.rows(),
         (row, decided) -> decide(cursor, row, content.time(), decided),
         results -> proceed(cursor, Result.all(results).map(CutReader::ifAllPresent), finish));
   }
 
-  private static Optional<List<Row>> ifAllPresent(List<Optional<Row>> rows) {
+  private static Optional<List<Row>> ifAllPresent(List<Optional<List<Row>>> rows) {
     return rows.stream().allMatch(Optional::isPresent)
-        ? Optional.of(rows.stream().flatMap(Optional::stream).toList())
+        ? Optional.of(rows.stream().flatMap(Optional::stream).flatMap(List::stream).toList())
         : Optional.empty();
   }
 
-  private void decide(Cursor cursor, Row row, long time, Consumer<Result<Optional<Row>>> decided) {
+  private void decide(
+      Cursor cursor, Row row, long time, Consumer<Result<Optional<List<Row>>>> decided) {
     if (!(row.value() instanceof StoredState state) || state.intent().isEmpty()) {
-      decided.accept(Result.ok(Optional.of(row)));
+      decided.accept(Result.ok(Optional.of(List.of(row))));
       return;
     }
     Intent intent = state.intent().get();
-    Function<Boolean, Row> outcome =
+    Function<Boolean, List<Row>> outcome =
         isCommitted -> {
           Settle.Step step = isCommitted ? Settle.Step.APPLY : Settle.Step.ABORT;
           Settle settle = new Settle(intent.transaction(), step);
-          return new Row(row.key(), state.settled(row.key(), settle, time));
+          Row settled = new Row(row.key(), state.settled(row.key(), settle, time));
+          return Stream.concat(
+                  Stream.of(settled), receipt(row, state, time).filter(_ -> isCommitted).stream())
+              .toList();
         };
     Optional<Held> primary = snapshotOf(cursor, Id.ofKey(intent.primary()));
     if (primary.isEmpty() || intent.primary().equals(row.key())) {
@@ -127,6 +141,20 @@ final class CutReader {
         result ->
             decided.accept(
                 result.map(reply -> reply.map(CutMessage.Decision::isCommitted).map(outcome))));
+  }
+
+  /** Returns the receipt that the application of a record's intent would store. */
+  private static Optional<Row> receipt(Row row, StoredState state, long time) {
+    Intent intent = state.intent().orElseThrow();
+    WriteOutcome written = new WriteOutcome.Written(intent.version(), state.value().isEmpty());
+    long expires = time + Deduplication.MIN_WINDOW.toMillis();
+    return intent
+        .write()
+        .flatMap(Write::once)
+        .map(key ->
+            new Row(
+                StorageKeys.ofReceipt(row.id(), key),
+                new Stored.WriteReceipt(0, key.fingerprint(), written, expires)));
   }
 
   private static Optional<Held> snapshotOf(Cursor cursor, Id id) {

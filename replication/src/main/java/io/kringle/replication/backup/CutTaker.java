@@ -26,10 +26,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Takes the snapshots for a backup so that they agree on which transactions are committed (a
- * consistent cut): it pauses commits in all key ranges (arcs), and then lets each take a snapshot
- * and resume. At one moment all arcs are paused, and no snapshot has a commit or an applied intent
- * from after that moment. The arcs are located beforehand, so a pause lasts about two round trips.
+ * Takes the snapshots for a backup as of one moment (a consistent cut): it pauses commits in all
+ * key ranges (arcs), and then lets each take a snapshot and resume. At one moment all arcs are
+ * paused, and each snapshot has exactly the entries that were committed then. The arcs are located
+ * beforehand, so a pause lasts about two round trips.
  */
 final class CutTaker {
   private static final Duration LOCATE_TIMEOUT = Duration.ofSeconds(10);
@@ -115,7 +115,11 @@ final class CutTaker {
         (range, paused) -> {
           Function<Paused, TakeSnapshot> next =
               reply -> new TakeSnapshot(backup, range, reply.token(), includesDisposable);
-          ask(range, new Pause(range), Paused.class, result -> paused.accept(result.map(next)));
+          ask(
+              range,
+              new Pause(range, attempts == MAX_ATTEMPTS),
+              Paused.class,
+              result -> paused.accept(result.map(next)));
         },
         requests -> snapshot(backup, pieces, requests));
   }

@@ -1,11 +1,13 @@
 package io.kringle.replication.backup;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.Deduplication;
 import io.kringle.common.FairShare;
 import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.Records;
 import io.kringle.replication.StorageReader;
+import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.Overlay;
 import io.kringle.replication.arcs.leader.Proposals;
@@ -23,7 +25,6 @@ import io.kringle.replication.records.RecordRows;
 import io.kringle.replication.service.collections.ArcCollections;
 import io.kringle.replication.service.collections.CollectionHandlers;
 import io.kringle.ring.Id;
-import io.kringle.spi.RestorePlan;
 import java.util.List;
 import java.util.Optional;
 
@@ -89,6 +90,11 @@ record RestoredRows(ArcLeader leader, CollectionHandlers handlers) {
       }
       case LedgerItems.Receipt receipt ->
           overlay.put(id, row.key(), receipt.at(overlay.take(ROW_BYTES)), 0);
+      case Stored.WriteReceipt(_, long fingerprint, WriteOutcome outcome, long expires) -> {
+        long index = overlay.take(Stored.WriteReceipt.BYTES);
+        overlay.put(
+            id, row.key(), new Stored.WriteReceipt(index, fingerprint, outcome, expires), 0);
+      }
       case LedgerItems.Upload upload ->
           overlay.put(id, row.key(), upload.at(overlay.take(ROW_BYTES), upload.time()), 0);
       case LedgerItems.Upload.Chunk chunk -> {
@@ -111,11 +117,7 @@ record RestoredRows(ArcLeader leader, CollectionHandlers handlers) {
   private Optional<Stored> converted(Row row, BackupMessage.WriteRows request, long now) {
     long then = request.time();
     if (row.value() instanceof StoredState state) {
-      RestorePlan plan = request.plan();
-      long version =
-          request.isMerge()
-              ? plan.mergedVersionOf(state.version())
-              : plan.versionOf(state.version());
+      long version = request.plan().versionBase();
       long left = Math.max(1, Math.min(state.expires() - then, Records.MAX_TTL.toMillis()));
       return Optional.of(
           state
@@ -126,7 +128,12 @@ record RestoredRows(ArcLeader leader, CollectionHandlers handlers) {
       return Optional.of(items.at(0, items.time() - then + now));
     }
     if (row.value() instanceof LedgerItems.Receipt receipt) {
-      return Optional.of(receipt.restored(now - then));
+      return Optional.of(receipt.restored(now - then + Deduplication.RESTORE_EXTENSION.toMillis()));
+    }
+    if (row.value()
+        instanceof Stored.WriteReceipt(_, long fingerprint, WriteOutcome outcome, long expires)) {
+      long extended = expires - then + now + Deduplication.RESTORE_EXTENSION.toMillis();
+      return Optional.of(new Stored.WriteReceipt(0, fingerprint, outcome, extended));
     }
     if (row.value() instanceof LedgerItems.Upload upload) {
       return Optional.of(upload.at(0, upload.time() - then + now));

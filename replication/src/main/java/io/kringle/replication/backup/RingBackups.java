@@ -7,8 +7,6 @@ import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Backups;
 import io.kringle.replication.backup.BackupMessage.Content;
-import io.kringle.replication.backup.BackupMessage.PageReply;
-import io.kringle.replication.backup.BackupMessage.ReadPage;
 import io.kringle.replication.backup.BackupMessage.Row;
 import io.kringle.replication.backup.BackupMessage.WriteRows;
 import io.kringle.replication.messages.ClientMessage;
@@ -29,7 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Sends the requests of backups and restores to the Raft leaders. It keeps no state. */
 public record RingBackups(OperationClient client, SetAsideReplicas kept) implements Backups {
@@ -41,21 +39,11 @@ public record RingBackups(OperationClient client, SetAsideReplicas kept) impleme
       boolean includesDisposable,
       List<Arc> skipped,
       Consumer<Result<Page>> done) {
-    RandomGenerator random = client.node.world.random();
-    Optional<Message> position =
-        cursor.isPresent()
-            ? parse(cursor.get())
-            : Optional.of(
-                ReadPage.start(random.nextLong(), Id.ZERO, Optional.empty(), includesDisposable));
-    if (position.orElse(null) instanceof CutMessage.Cursor inCut) {
-      new CutReader(client, skipped, done).read(inCut);
-    } else if (position.orElse(null) instanceof ReadPage request) {
-      skipped.stream()
-          .filter(range -> range.contains(request.at()))
-          .findFirst()
-          .ifPresentOrElse(
-              range -> client.later(done, Result.ok(missing(request, range))),
-              () -> fetch(request, skipped, done));
+    CutReader reader = new CutReader(client, skipped, done);
+    if (cursor.isEmpty()) {
+      reader.begin(includesDisposable);
+    } else if (parse(cursor.get()).orElse(null) instanceof CutMessage.Cursor position) {
+      reader.read(position);
     } else {
       client.fail(done, Failure.Kind.INVALID, "the backup cursor is malformed");
     }
@@ -67,59 +55,6 @@ public record RingBackups(OperationClient client, SetAsideReplicas kept) impleme
     } catch (IllegalArgumentException | MalformedMessageException malformed) {
       return Optional.empty();
     }
-  }
-
-  private void fetch(ReadPage request, List<Arc> skipped, Consumer<Result<Page>> done) {
-    ask(
-        request.at(),
-        request,
-        ClientMessage.Reply.class,
-        done,
-        reply -> {
-          if (reply instanceof PageReply page) {
-            done.accept(Result.ok(page(request, page)));
-          } else if (reply instanceof CutMessage.CutRequired) {
-            new CutReader(client, skipped, done).begin(request.includesDisposable());
-          } else if (request.after().isPresent()) {
-            fetch(request.resumingAt(Optional.empty()), skipped, done);
-          } else {
-            done.accept(
-                Result.failed(Failure.Kind.UNAVAILABLE, "a damaged record is being repaired"));
-          }
-        });
-  }
-
-  private Page page(ReadPage request, PageReply reply) {
-    boolean isLast = reply.next().isEmpty();
-    return new Page(
-        reply.range().from().toString(),
-        reply.range().to().toString(),
-        request.after().isEmpty(),
-        isLast,
-        false,
-        client.node.codec.encode(reply.content()),
-        isLast
-            ? cursorAfter(request, reply.range())
-            : Optional.of(cursor(request.resumingAt(reply.next()))));
-  }
-
-  private Page missing(ReadPage request, Arc skipped) {
-    Arc section = request.section(skipped);
-    Optional<String> next = cursorAfter(request, section);
-    return new Page(
-        section.from().toString(), section.to().toString(), true, true, true, new byte[0], next);
-  }
-
-  private Optional<String> cursorAfter(ReadPage request, Arc section) {
-    Id end = request.end().orElse(section.from());
-    ReadPage next =
-        ReadPage.start(
-            request.backup(), section.to(), Optional.of(end), request.includesDisposable());
-    return section.to().equals(end) ? Optional.empty() : Optional.of(cursor(next));
-  }
-
-  private String cursor(ReadPage next) {
-    return Base64.getUrlEncoder().encodeToString(client.node.codec.encode(next));
   }
 
   @Override
@@ -248,22 +183,23 @@ public record RingBackups(OperationClient client, SetAsideReplicas kept) impleme
         .<Integer>proceed(
             invalid -> client.later(done, invalid),
             stored -> {
-              // The clocks of a ring in use have kept running since the backup.
-              Content content =
-                  stored.after(prefix.isEmpty() ? 0 : BackupClock.ageOf(stored, client.node.world));
+              Content content = stored.after(BackupClock.ageOf(stored, client.node.world));
               List<Row> rows =
-                  content.rows().stream()
-                      .filter(row -> prefix.isEmpty() || isMerged(row, prefix.get()))
-                      .toList();
+                  content.rows().stream().filter(row -> isSelected(row, prefix)).toList();
               send(new WriteRows(Id.ZERO, plan, prefix.isPresent(), content.time(), rows), 0, done);
             });
   }
 
-  /** A short prefix must not bring revoked access tokens back. */
-  private static boolean isMerged(Row row, String prefix) {
-    return row.value() instanceof StoredState
-        && row.key().startsWith(prefix)
-        && row.key().startsWith(Names.INTERNAL) == prefix.startsWith(Names.INTERNAL);
+  private static boolean isSelected(Row row, Optional<String> prefix) {
+    // They may have been revoked since the backup, so only their own prefix brings them back.
+    Stream<String> guarded =
+        prefix.isEmpty()
+            ? Stream.of(Names.TOKENS, Names.SESSIONS)
+            : Stream.of(Names.INTERNAL, Names.SESSIONS);
+    String wanted = prefix.orElse("");
+    return (prefix.isEmpty() || row.value() instanceof StoredState)
+        && row.key().startsWith(wanted)
+        && guarded.allMatch(own -> !row.key().startsWith(own) || wanted.startsWith(own));
   }
 
   private static boolean hasValue(Row row) {

@@ -1,6 +1,5 @@
 package io.kringle.replication.protocol;
 
-import io.kringle.replication.raft.Replica;
 import io.kringle.RecoveryConsent;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
@@ -56,6 +55,7 @@ import io.kringle.replication.messages.stored.LostWrites;
 import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.replication.messages.stored.UnreadableRanges;
 import io.kringle.replication.raft.Leadership;
+import io.kringle.replication.raft.Replica;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.replication.requests.OperationServer;
 import io.kringle.ring.Arc;

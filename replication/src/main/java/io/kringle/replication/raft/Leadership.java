@@ -55,6 +55,8 @@ public final class Leadership {
   /** Since when pending work has made no progress; valid only while {@code busy}. */
   private long busySince;
 
+  private boolean areCommitsHeld;
+
   private boolean busy;
 
   /** Whether a committed change is not persisted here yet, as {@link ChangeRollback} requires. */
@@ -213,7 +215,9 @@ public final class Leadership {
   /** Commits what a majority has, by an entry of this term (Raft, section 5.4.2); serves reads. */
   public void advance() {
     long candidate = members.agreed(progress -> progress.match, replica.log.durable());
-    if (candidate > replica.commit() && replica.log.termAt(candidate) == replica.term()) {
+    if (candidate > replica.commit()
+        && !areCommitsHeld
+        && replica.log.termAt(candidate) == replica.term()) {
       boolean settled = isSettled();
       busySince = node.world.now();
       members.reached(candidate);
@@ -241,6 +245,21 @@ public final class Leadership {
       if (isLeaseNew && lease.isHeld()) {
         reads.serveAll(replica.applied());
       }
+    }
+  }
+
+  /** Stops or resumes the advance of the commit index. Entries are replicated either way. */
+  public void holdCommits(boolean isHeld) {
+    if (areCommitsHeld && !isHeld) {
+      busySince = node.world.now();
+      node.world.after(Duration.ZERO, this::commitHeld);
+    }
+    areCommitsHeld = isHeld;
+  }
+
+  private void commitHeld() {
+    if (!over) {
+      advance();
     }
   }
 
@@ -490,7 +509,8 @@ public final class Leadership {
 
   private void ticked() {
     tick = Timer.NONE;
-    if (isWorking() && !hasActiveQuorum()) {
+    // The followers of a leader that holds its commits have nothing to answer.
+    if (isWorking() && !areCommitsHeld && !hasActiveQuorum()) {
       if (!placement.tryRollBack()) {
         roles.follow(replica.term(), Optional.empty());
         return;

@@ -41,7 +41,6 @@ public final class Replica implements Journal.Writer {
   /** The number of a new ring's arc, which covers the whole circle. */
   public static final long FIRST_ARC = 1;
 
-
   public final ReplicationContext node;
   public final long arc;
   public final Log log;
@@ -171,8 +170,8 @@ public final class Replica implements Journal.Writer {
   }
 
   /**
-   * Whether this is the undivided arc of a new ring, in which fewer nodes vote than are expected.
-   * A write would then rest on fewer disks than the ring promises.
+   * Whether this is the undivided arc of a new ring, in which fewer nodes vote than are expected. A
+   * write would then rest on fewer disks than the ring promises.
    */
   public boolean isFounding() {
     return arc == FIRST_ARC

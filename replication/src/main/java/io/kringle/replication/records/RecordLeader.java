@@ -14,7 +14,6 @@ import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Id;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Serves reads and writes of key-value records at the Raft leader, and expires them. */
@@ -31,7 +30,6 @@ public final class RecordLeader implements LeaderDuty {
   private final TombstoneCollector tombstones;
   RecordInterceptor interceptor = write -> false;
   private boolean interceptsAll;
-  private BooleanSupplier isPaused = () -> false;
 
   RecordLeader(ArcLeader leader, Records.AlarmListener alarmListener) {
     Replica replica = leader.replica;
@@ -60,15 +58,6 @@ public final class RecordLeader implements LeaderDuty {
         || request.update().isPresent()
         || request.turn() != 0
         || request.write().is(Edit.Prepare.class);
-  }
-
-  /** Rejects the commits of transactions and the changes of attachments while a condition holds. */
-  public void pauseDecisionsWhile(BooleanSupplier condition) {
-    isPaused = condition;
-  }
-
-  public boolean areDecisionsPaused() {
-    return isPaused.getAsBoolean();
   }
 
   /** Admits a write to the key with this id, and replies when its entry is applied. */

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 
 /**
  * Reads key-value records from their rows, and joins a {@link LargeRecord} with its values.
@@ -132,17 +133,39 @@ public final class RecordRows {
   /** Scans as if each record were one row. A corrupt value makes the row of its record corrupt. */
   public static List<StoredRecord> scan(
       Codec codec, Source source, Arc arc, Optional<RecordKey> after, int maxBytes) {
+    return scan(codec, source, arc, after, maxBytes, false);
+  }
+
+  /** Like {@link #scan}, with the receipts of writes. */
+  public static List<StoredRecord> scanWithReceipts(
+      Codec codec, Source source, Arc arc, Optional<RecordKey> after, int maxBytes) {
+    return scan(codec, source, arc, after, maxBytes, true);
+  }
+
+  private static List<StoredRecord> scan(
+      Codec codec,
+      Source source,
+      Arc arc,
+      Optional<RecordKey> after,
+      int maxBytes,
+      boolean hasReceipts) {
+    Predicate<StoredRecord> isSkipped =
+        row ->
+            StorageKeys.isValue(row.key())
+                && !(hasReceipts && StorageKeys.isWriteReceipt(row.key()));
     List<StoredRecord> whole = new ArrayList<>();
     long bytes = 0;
     List<StoredRecord> chunk = source.scan(arc, after, maxBytes);
-    while (!chunk.isEmpty() && chunk.stream().allMatch(row -> StorageKeys.isValue(row.key()))) {
+    while (!chunk.isEmpty() && chunk.stream().allMatch(isSkipped)) {
+      RecordKey last = StoredRecord.lastKey(chunk);
       // A busy counter may have a million receipts.
-      RecordKey last = StorageKeys.afterValues(StoredRecord.lastKey(chunk).id());
-      chunk = source.scan(arc, Optional.of(last), maxBytes);
+      chunk =
+          source.scan(
+              arc, Optional.of(hasReceipts ? last : StorageKeys.afterValues(last.id())), maxBytes);
     }
     for (int i = 0; i < chunk.size(); i++) {
       StoredRecord row = chunk.get(i);
-      if (!StorageKeys.isValue(row.key())) {
+      if (!isSkipped.test(row)) {
         StoredRecord joined =
             RecordChecksum.isLarge(row.record())
                 ? join(codec, source, row, chunk.subList(i + 1, chunk.size()))

@@ -58,13 +58,6 @@ public final class RecordWriter {
         : Proposals.Demand.NONE;
   }
 
-  /** Whether a backup must see the write either everywhere or nowhere. */
-  private static boolean isDecision(Write write) {
-    return write.is(Edit.Attach.class)
-        || (write.edit().orElse(null) instanceof Edit.Settle settle
-            && settle.step() != Edit.Settle.Step.ABORT);
-  }
-
   private final class Pending implements RecordInterceptor.Attempt, Consumer<ClientMessage.Reply> {
     private final Id id;
     private final WriteRequest request;
@@ -90,10 +83,6 @@ public final class RecordWriter {
     }
 
     private void propose() {
-      if (isDecision(request.write()) && records.areDecisionsPaused()) {
-        done.accept(new ClientMessage.Locked());
-        return;
-      }
       isIntercepted |= !request.write().is(Edit.Settle.class) && records.intercepts(request);
       if (isIntercepted && records.interceptor.intercepts(this)) {
         return;
@@ -166,10 +155,6 @@ public final class RecordWriter {
       Write write = request.write();
       Overlay overlay = leader.overlay;
       long index = overlay.reserve(record.maxBytes(bytes));
-      if ((write.is(Edit.Prepare.class) || write.is(Edit.Attach.class))
-          && !overlay.marks().hasTransactions()) {
-        overlay.mark(overlay.marks().withTransactions());
-      }
       long now = replica.clock.now();
       WriteOutcome outcome = record.evaluate(write, now);
       int repeated = record.write(request, write, outcome, now);

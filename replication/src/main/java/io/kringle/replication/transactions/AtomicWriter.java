@@ -1,7 +1,6 @@
 package io.kringle.replication.transactions;
 
 import io.kringle.WriteCondition;
-import io.kringle.replication.Edit;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -111,7 +110,11 @@ record AtomicWriter(ArcLeader leader, RecordLeader records, KnownIntents intents
         return;
       }
       Optional<Reply> reply =
-          found.get(0).replyToDuplicate(first).map(this::repeated).or(this::refusal);
+          found
+              .get(0)
+              .replyToDuplicate(first)
+              .map(this::repeated)
+              .or(() -> leader.proposals.refusal(demand, token, 1));
       if (reply.isPresent()) {
         done.accept(reply.get());
       } else if (!waitsForIntent()) {
@@ -160,12 +163,6 @@ record AtomicWriter(ArcLeader leader, RecordLeader records, KnownIntents intents
           earlier.applied());
     }
 
-    private Optional<Reply> refusal() {
-      return !first.write().is(Edit.Prepare.class) && records.areDecisionsPaused()
-          ? Optional.of(new ClientMessage.Locked())
-          : leader.proposals.refusal(demand, token, 1);
-    }
-
     /**
      * The transaction holds nothing yet, so it may wait, unless the wait would end in a conflict.
      */
@@ -192,9 +189,6 @@ record AtomicWriter(ArcLeader leader, RecordLeader records, KnownIntents intents
       long index = overlay.reserve(entryBytes);
       int rowBytes = 0;
       if (verdict == Verdict.WRITTEN) {
-        if (!overlay.marks().hasTransactions()) {
-          overlay.mark(overlay.marks().withTransactions());
-        }
         for (int i = 0; i < writes.size(); i++) {
           rowBytes += found.get(i).write(first, writes.get(i), outcomes.get(i), now);
           records.receipts.note(found.get(i), writes.get(i), outcomes.get(i));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Edit.Settle.Step;
@@ -12,6 +13,7 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.RaftGroup;
+import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.Operator;
@@ -29,7 +31,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Backups of a ring that uses transactions, which take their snapshots as one consistent cut. */
+/** A backup takes its snapshots as one consistent cut. */
 final class BackupCutTest {
   private static final long TRANSACTION = 7;
 
@@ -111,13 +113,6 @@ final class BackupCutTest {
   }
 
   @Test
-  void aRingWithoutTransactionsTakesNoCut() {
-    start(Operator.ofRing(3));
-
-    assertThat(ring.backup()).allMatch(page -> page.cut().isEmpty());
-  }
-
-  @Test
   void aTransactionIsWholeFromItsCommitEvenIfItsCoordinatorHasStopped() {
     startPrepared();
     assertThat(values(backup())).hasSameSizeAs(keys).containsOnly("old");
@@ -158,14 +153,8 @@ final class BackupCutTest {
   @Test
   @Tag("integration")
   void aSnapshotThatIsTakenLateHasNoLaterTransaction() {
-    Cluster cluster =
-        new Cluster(
-            1,
-            ReplicationConfig.DEFAULT,
-            (from, to) -> Duration.ofMillis(from + to == 2 && from != to ? 100 : 1).toNanos());
-    cluster.grow(3);
-    new Operator(cluster).settle();
-    start(new Operator(cluster));
+    startWithOneDistantNode();
+    Cluster cluster = ring.cluster();
     keepCommitting(cluster.node(1), 0);
     List<String> rounds = new ArrayList<>();
 
@@ -177,6 +166,54 @@ final class BackupCutTest {
     }
 
     assertThat(rounds).doesNotHaveDuplicates();
+  }
+
+  private void startWithOneDistantNode() {
+    Cluster cluster =
+        new Cluster(
+            1,
+            ReplicationConfig.DEFAULT,
+            (from, to) -> Duration.ofMillis(from + to == 2 && from != to ? 100 : 1).toNanos());
+    cluster.grow(3);
+    new Operator(cluster).settle();
+    start(new Operator(cluster));
+  }
+
+  @Test
+  @Tag("integration")
+  void backupHasNoWriteWithoutThoseThatWereAcknowledgedBeforeIt() {
+    startWithOneDistantNode();
+    keepWriting(ring.cluster().node(1), 1_000);
+
+    for (int i = 0; i < 4; i++) {
+      ring.cluster().run(Duration.ofMillis(500));
+      List<Integer> latest = values(backup()).stream().map(Integer::valueOf).sorted().toList();
+
+      assertThat(latest.getLast() - latest.getFirst()).isEqualTo(keys.size() - 1);
+    }
+  }
+
+  /** Writes consecutive numbers to the keys in turn. */
+  private void keepWriting(Cluster.Node node, int number) {
+    Write write = put(keys.get(number % keys.size()), "" + number);
+    node.later(
+        Duration.ofMillis(1),
+        () ->
+            node.replication
+                .records()
+                .write(write, Cluster.TIMEOUT, _ -> keepWriting(node, number + 1)));
+  }
+
+  @Test
+  void committedTransactionHasItsReceiptsAlthoughItIsNotApplied() {
+    start(Operator.ofRing(3));
+    keys.forEach(key ->
+        prepare(put(key, "new").once(Optional.of(RequestKey.of("order", key, new byte[0])))));
+    settle(0, Step.COMMIT);
+
+    assertThat(Operator.rows(backup()))
+        .filteredOn(row -> row.value() instanceof Stored.WriteReceipt)
+        .hasSameSizeAs(keys);
   }
 
   private void keepCommitting(Cluster.Node node, int round) {
@@ -195,7 +232,7 @@ final class BackupCutTest {
   private CutMessage.TakeSnapshot pause(int key) {
     Arc range = leaderOf(keys.get(key)).replica.range();
     var paused =
-        (CutMessage.Paused) ring.node().askLeader(range.from(), new CutMessage.Pause(range));
+        (CutMessage.Paused) ring.node().askLeader(range.from(), new CutMessage.Pause(range, false));
     return new CutMessage.TakeSnapshot(1, range, paused.token(), false);
   }
 
@@ -220,23 +257,10 @@ final class BackupCutTest {
     settle(0, Step.COMMIT);
     CutMessage.TakeSnapshot take = pause(1);
 
-    assertThat(ring.cluster().run(send(1, Step.APPLY)::isReachable, Duration.ofSeconds(5)))
+    assertThat(ring.cluster().run(send(1, Step.APPLY)::isReachable, Duration.ofSeconds(1)))
         .isTrue();
     assertThat(ring.node().askLeader(take.range().from(), take))
         .isEqualTo(new BackupMessage.SnapshotLost());
-  }
-
-  @Test
-  void aSplitEndsThePause() {
-    start(Operator.ofRing(1));
-    long token = pause(0).token();
-
-    ring.cluster().add();
-    ring.cluster().run(() -> ring.cluster().leaders().size() == 2, Duration.ofSeconds(3));
-
-    assertThat(ring.cluster().leaders())
-        .hasSize(2)
-        .noneMatch(arc -> arc.leader().orElseThrow().duty(BackupLeader.class).pause.end(token));
   }
 
   @Test

@@ -86,7 +86,7 @@ final class BackupTest {
   }
 
   @Test
-  void aSectionStartsAgainOnceItsSnapshotHasExpired() {
+  void aBackupStartsAgainOnceItsSnapshotHasExpired() {
     Operator ring = ringWithThreePages();
     Page first = Outcomes.valueOf(ring.read(Optional.empty()));
     ring.cluster().run(Duration.ofSeconds(50));
@@ -100,7 +100,6 @@ final class BackupTest {
     assertThat(Outcomes.valueOf(ring.read(first.next())).first())
         .as("not the new snapshot")
         .isTrue();
-    assertThat(snapshots(ring)).isOne();
   }
 
   @Test

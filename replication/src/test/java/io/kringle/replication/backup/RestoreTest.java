@@ -50,7 +50,7 @@ final class RestoreTest {
 
     for (String key : keys) {
       assertThat(target.get(key))
-          .isEqualTo(new Versioned(PLAN.versionBase() + 1, Optional.of(Bytes.utf8(key))));
+          .isEqualTo(new Versioned(PLAN.versionBase(), Optional.of(Bytes.utf8(key))));
     }
     assertThat(Outcomes.valueOf(target.node().put("new", "value")))
         .isEqualTo(new WriteOutcome.Written(PLAN.versionBase() + 1, true));
@@ -59,16 +59,16 @@ final class RestoreTest {
   }
 
   @Test
-  void aRecordKeepsItsRemainingTimeToLive() {
+  void timeToLiveCountsFromTheBackup() {
     source.putExpiring("expiring", Duration.ofSeconds(60));
     source.cluster().run(Duration.ofSeconds(20));
     Operator target = Operator.ofRing(1);
-    target.cluster().run(Duration.ofSeconds(100));
+    target.cluster().run(Duration.ofSeconds(30));
 
     target.restore(source.backup());
 
     assertThat(target.get("expiring").timeToLive().orElseThrow())
-        .isBetween(Duration.ofSeconds(39), Duration.ofSeconds(40));
+        .isBetween(Duration.ofSeconds(29), Duration.ofSeconds(31));
   }
 
   @Test
@@ -207,7 +207,7 @@ final class RestoreTest {
   }
 
   @Test
-  void aRestoreExceedsTheVersionsOfRingsIntoWhichBackupsWereMerged() {
+  void mergeSkipsVersionsOnlyInARingThatIsBehindTheBackup() {
     source.fill(1);
     List<Page> pages = source.backup();
     Operator other = Operator.ofUnrelatedNode();
@@ -215,12 +215,8 @@ final class RestoreTest {
     source.writeAll(Optional.of(""), pages);
     List.of(source, other).forEach(ring -> Outcomes.valueOf(ring.node().put("key 0", "later")));
 
-    Operator restored = Operator.ofRing(1);
-    restored.restore(pages);
-
     assertThat(source.get("key 0").version()).as("skips no epoch").isEqualTo(3);
-    assertThat(other.get("key 0").version()).isGreaterThan(15L << 40);
-    assertThat(restored.get("key 0").version()).isGreaterThan(other.get("key 0").version());
+    assertThat(other.get("key 0").version()).isGreaterThan(PLAN.versionBase());
   }
 
   @Test

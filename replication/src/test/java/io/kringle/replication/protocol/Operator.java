@@ -20,6 +20,7 @@ import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.spi.BackupService.Page;
 import io.kringle.spi.RestorePlan;
+import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,7 +114,8 @@ public record Operator(Cluster cluster) {
   }
 
   public Result<Integer> write(List<Row> rows) {
-    return write(Optional.empty(), Cluster.codec().encode(new Content(0, 0, 0, 0, rows)));
+    Content content = new Content(0, Simulation.BEGIN.toEpochMilli(), 0, 0, rows);
+    return write(Optional.empty(), Cluster.codec().encode(content));
   }
 
   /** Writes all pages, and returns the number of records. */

@@ -1,6 +1,5 @@
 package io.kringle.workloads;
 
-import io.kringle.workloads.store.FoundingRun;
 import io.kringle.sim.Figure;
 import io.kringle.sim.explore.ExploreRun;
 import io.kringle.sim.fleet.Driver;
@@ -15,13 +14,16 @@ import io.kringle.workloads.entities.EntitiesDriver;
 import io.kringle.workloads.leases.LeasesDriver;
 import io.kringle.workloads.pubsub.TopicsDriver;
 import io.kringle.workloads.sagas.SagasDriver;
+import io.kringle.workloads.store.FoundingRun;
 import io.kringle.workloads.store.PowerDriver;
+import io.kringle.workloads.store.RestoreDriver;
 import io.kringle.workloads.store.StoreDriver;
 import io.kringle.workloads.tasks.CallsDriver;
 import io.kringle.workloads.tasks.TasksDriver;
 import io.kringle.workloads.transactions.TransactionsDriver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Lists all simulation tests that {@code kringle sim} offers. */
 public final class Workloads {
@@ -38,6 +40,9 @@ public final class Workloads {
           TasksDriver.PROVIDER,
           TransactionsDriver.PROVIDER,
           EntitiesDriver.PROVIDER);
+
+  private static final List<Driver.Provider> LIFECYCLE_DRIVERS =
+      Stream.concat(Stream.of(RestoreDriver.PROVIDER), DRIVERS.stream()).toList();
 
   private static final Workload ALL_FEATURES =
       new Workload(
@@ -76,8 +81,8 @@ public final class Workloads {
               + " says ok. Of the faults, it injects crash, disk-loss, pause, drift, loss,"
               + " duplication, reordering, partition and slow-disk.",
           List.of(Procedures.NODES, Procedures.COUNT),
-          figures(Procedures.FIGURES, DRIVERS),
-          Run.withProcedures(DRIVERS)::run);
+          figures(Procedures.FIGURES, LIFECYCLE_DRIVERS),
+          Run.withProcedures(LIFECYCLE_DRIVERS)::run);
 
   /** The subcommands of {@code kringle sim}, ordered by name. */
   public static final List<Workload> ALL =

@@ -51,7 +51,7 @@ final class SessionRecords {
   SessionRecords(KringleStore store, InstantSource clock, String namespace) {
     this.clock = clock;
     this.store = store;
-    prefix = ".session/" + namespace + "/";
+    prefix = Names.SESSIONS + namespace + "/";
     index = new PrincipalIndex(store, prefix + "user/");
   }
 

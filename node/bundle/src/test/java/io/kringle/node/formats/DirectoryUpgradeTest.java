@@ -80,7 +80,7 @@ final class DirectoryUpgradeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2})
+  @ValueSource(ints = {1, 2, 3})
   void tellsFormatsWithTheSameLabelApartAndStatesTheCurrentOne(int format) throws IOException {
     Fixtures.unpack(format, data);
 
@@ -123,6 +123,16 @@ final class DirectoryUpgradeTest {
     try (BlockingStorage storage = BlockingStorage.open(config(data), data.resolve("records"))) {
       assertThat(new Format1Migration(codec, 1).isNeeded(storage.storage().metas())).isFalse();
     }
+  }
+
+  @Test
+  void continuesAfterInterruptionBetweenTheTwoLabels() throws IOException {
+    try (DataDirectory directory = open(Fixtures.unpack(3, data))) {
+      directory.mark(FormatMarker.upgradingFrom(3));
+    }
+
+    assertThat(upgrade(data)).isEqualTo(FormatMarker.upgradingFrom(3).finished());
+    assertThat(data.resolve("records/format.txt")).hasContent(String.valueOf(Release.FORMAT));
   }
 
   @ParameterizedTest

@@ -36,9 +36,9 @@ record RecordsLabel(Path records) {
     }
   }
 
-  /** States the current format, unless the records have a label. */
+  /** States the current format, unless the label does. */
   void ensure() {
-    if (!Files.exists(file())) {
+    if (read().orElse(0) != Release.FORMAT) {
       NodeFiles.write(file(), Release.FORMAT + "\n");
     }
   }

@@ -35,6 +35,7 @@ import org.slf4j.Logger;
 public final class DirectoryUpgrade {
   private static final Logger LOG = Logs.get(DirectoryUpgrade.class);
   private static final int BATCH_BYTES = 1 << 20;
+  private static final int FIRST_LABELLED_FORMAT = 3;
 
   private final NodeConfig config;
   private final DataDirectory directory;
@@ -84,7 +85,8 @@ public final class DirectoryUpgrade {
   private void run() throws IOException {
     FormatMarker marker = directory.marker();
     OptionalInt ofRecords = directory.formatOfRecords();
-    if (ofRecords.isPresent() && ofRecords.getAsInt() != marker.format()) {
+    boolean isRelabelling = marker.isUpgrading() && ofRecords.orElse(0) <= Release.FORMAT;
+    if (ofRecords.isPresent() && ofRecords.getAsInt() != marker.format() && !isRelabelling) {
       throw mixed(marker, "format " + ofRecords.getAsInt());
     }
     if (!marker.isUpgrading() && ofRecords.isPresent() && marker.format() == Release.FORMAT) {
@@ -94,13 +96,17 @@ public final class DirectoryUpgrade {
     if (isEmpty && isEarlierMember(marker) && config.persistsRecords()) {
       // A new label would be wrong for the records of a disk that is mounted later.
       throw ApiFailures.cannotStart(
-          ("the data directory %s was written by Kringle 0.6.0, but 'records' is missing or empty."
-                  + " Mount its disk, or, if the records are lost and the other nodes are intact,"
-                  + " move identity.json away, and the node rejoins as a new member")
+          ("the data directory %s was written by an earlier version, but 'records' is missing or"
+                  + " empty. Mount its disk, or, if the records are lost and the other nodes are"
+                  + " intact, move identity.json away, and the node rejoins as a new member")
               .formatted(directory.path()));
     }
     if (isEmpty) {
       directory.mark(marker.finished());
+    } else if (ofRecords.isPresent()) {
+      // Labelled records need no conversion.
+      directory.mark(FormatMarker.upgradingFrom(marker.upgradedFrom().orElse(marker.format())));
+      finish();
     } else if (config.persistsRecords()) {
       upgradeRecords(marker);
     }
@@ -114,11 +120,12 @@ public final class DirectoryUpgrade {
   private void upgradeRecords(FormatMarker marker) throws IOException {
     Optional<List<ArcStorage.Meta>> metas =
         config.storageProvider().remainingMetas(directory.records());
-    if (marker.format() == Release.FORMAT && !marker.isUpgrading()) {
+    if (marker.format() >= FIRST_LABELLED_FORMAT && !marker.isUpgrading()) {
       // A node labels new records before it stores any metadata in them.
       if (metas.filter(found -> !found.isEmpty()).isPresent()) {
         throw mixed(marker, "no format.txt, as in formats 1 and 2");
       }
+      directory.mark(marker.finished());
       return;
     }
     if (metas.isEmpty()) {
@@ -144,13 +151,13 @@ public final class DirectoryUpgrade {
         directory.closeNewFiles();
       }
     }
+    finish();
+  }
+
+  private void finish() {
     directory.labelRecords();
     directory.mark(directory.marker().finished());
-    LOG.info(
-        "upgraded the data directory {} from format {} to format {}",
-        directory.path(),
-        directory.marker().upgradedFrom().orElseThrow(),
-        Release.FORMAT);
+    LOG.info("upgraded the data directory {} to format {}", directory.path(), Release.FORMAT);
   }
 
   private static boolean hasFiles(Path records) throws IOException {

@@ -10,6 +10,7 @@ import java.util.List;
  * @param missing the ranges that a partial backup lacks
  * @param missingBlobs the ids of the blobs whose content a partial backup lacks
  * @param blobs the number of blobs with their content
+ * @param omittedBlobs the number of blobs that a backup without blob content refers to
  * @param bytes the size of the file
  */
 public record BackupContents(
@@ -17,4 +18,5 @@ public record BackupContents(
     List<IdRange> missing,
     List<String> missingBlobs,
     long blobs,
+    long omittedBlobs,
     long bytes) {}

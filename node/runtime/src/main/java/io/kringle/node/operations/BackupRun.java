@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
  * same checks as a restore, and writes the last frame only if all of them pass.
  */
 public final class BackupRun {
-  /** The maximum number of times that one section, or the whole backup, is started. */
+  /** The maximum number of times that a backup is started. */
   private static final int MAX_ATTEMPTS = 10;
 
   /** Copies the content of blobs into a backup file. */
@@ -49,9 +49,7 @@ public final class BackupRun {
     BackupFormat.FrameWriter file = new BackupFormat.FrameWriter(out);
     BackupVerifier verifier = new BackupVerifier();
     Optional<String> cursor = Optional.empty();
-    Optional<String> sectionStart = cursor;
     Optional<String> cut = Optional.empty();
-    int attempts = 0;
     int cuts = 0;
     if (blobs.isPresent()) {
       file.write(BackupFormat.WITH_BLOBS, new byte[0]);
@@ -60,11 +58,10 @@ public final class BackupRun {
     while (true) {
       BackupService.Page page = ring.read(cursor);
       if (!page.cut().equals(cut)) {
-        if (page.cut().isPresent() && ++cuts > MAX_ATTEMPTS) {
-          throw interrupted("the backup", blobs);
+        if (++cuts > MAX_ATTEMPTS) {
+          throw interrupted(blobs);
         }
         cut = page.cut();
-        attempts = 0;
         verifier = new BackupVerifier();
         file.write(BackupFormat.RESTART, new byte[0]);
         if (blobs.isPresent()) {
@@ -75,18 +72,13 @@ public final class BackupRun {
       if (page.missing()) {
         verifier.skipSection(new Arc(Id.ofHex(page.from()), Id.ofHex(page.to())));
         file.write(BackupFormat.MISSING, HexFormat.of().parseHex(page.from() + page.to()));
-        attempts = 0;
         cursor = page.next();
-        sectionStart = cursor;
         if (cursor.isEmpty()) {
           break;
         }
         continue;
       }
       if (page.first()) {
-        if (++attempts > MAX_ATTEMPTS) {
-          throw interrupted("the backup of the key range at " + page.from(), blobs);
-        }
         verifier.startSection(new Arc(Id.ofHex(page.from()), Id.ofHex(page.to())));
         file.write(BackupFormat.SECTION, HexFormat.of().parseHex(page.from() + page.to()));
       }
@@ -94,18 +86,14 @@ public final class BackupRun {
       file.write(BackupFormat.PAGE, page.content());
       if (blobs.isPresent() && !blobs.get().writeMissing(verifier, file, progress)) {
         // The snapshot describes a blob that is gone, and a newer snapshot will not.
-        if (cut.isPresent()) {
-          // The fewer blobs are left to copy after the next cut, the fewer can be deleted first.
-          blobs.get().writeListed(file, progress);
-        }
-        cursor = cut.isEmpty() ? sectionStart : Optional.empty();
+        // The fewer blobs are left to copy after the next cut, the fewer can be deleted first.
+        blobs.get().writeListed(file, progress);
+        cursor = Optional.empty();
         continue;
       }
       if (page.last()) {
-        sectionStart = page.next();
         verifier.finishSection();
         file.write(BackupFormat.FINISHED, new byte[0]);
-        attempts = 0;
       }
       progress.accept(file.size());
       cursor = page.next();
@@ -120,13 +108,13 @@ public final class BackupRun {
         verifier.missing(),
         blobs.map(Blobs::skipped).orElse(List.of()),
         blobs.map(Blobs::copied).orElse(0L),
+        blobs.isPresent() ? 0 : verifier.blobs().size(),
         file.size());
   }
 
-  private static OperationFailure interrupted(String what, Optional<Blobs> blobs) {
+  private static OperationFailure interrupted(Optional<Blobs> blobs) {
     return new OperationFailure(
-        "%s was interrupted %d times; retry when the ring is stable%s"
-            .formatted(
-                what, MAX_ATTEMPTS, blobs.isPresent() ? " and fewer blobs are deleted" : ""));
+        "the backup was interrupted %d times; retry when the ring is stable%s"
+            .formatted(MAX_ATTEMPTS, blobs.isPresent() ? " and fewer blobs are deleted" : ""));
   }
 }

@@ -10,9 +10,6 @@ import java.util.function.LongConsumer;
 
 /** Writes a verified backup to a ring. */
 public final class RestoreRun {
-  /** The default number of epochs by which a restore advances versions and tokens. */
-  public static final int DEFAULT_EPOCHS = 16;
-
   private final BackupEndpoint ring;
   private final VerifiedBackup backup;
   private final RestorePlan plan;
@@ -35,18 +32,18 @@ public final class RestoreRun {
   public RestoreRun(
       BackupEndpoint ring,
       VerifiedBackup backup,
-      int epochs,
+      RestorePlan plan,
       Writers writers,
       LongConsumer progress) {
     this.ring = ring;
     this.backup = backup;
-    this.plan = backup.plan(epochs);
+    this.plan = plan;
     this.writers = writers;
     this.progress = progress;
   }
 
   /**
-   * Fills an empty ring, and opens it.
+   * Fills an empty ring with all but access tokens and sessions, and opens it.
    *
    * @return false if an earlier run has already written all pages
    */
@@ -83,10 +80,10 @@ public final class RestoreRun {
     backup.forEachPage(
         file,
         progress,
-        page -> {
-          byte[] selected = range.isCircle() ? page : backup.select(page, range);
-          writers.submit(() -> merged.addAndGet(ring.write(plan, prefix, selected)));
-        });
+        page ->
+            (prefix.isEmpty() ? Optional.of(page) : backup.select(page, prefix.get(), range))
+                .ifPresent(selected ->
+                    writers.submit(() -> merged.addAndGet(ring.write(plan, prefix, selected)))));
     writers.await();
     return merged.get();
   }

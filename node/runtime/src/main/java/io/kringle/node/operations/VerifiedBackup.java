@@ -7,6 +7,7 @@ import io.kringle.spi.RestorePlan;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -34,6 +35,7 @@ public final class VerifiedBackup {
   private final Set<String> lostBlobs = new LinkedHashSet<>();
 
   private long blobBytes;
+  private boolean promisesBlobs;
 
   private VerifiedBackup() {}
 
@@ -56,7 +58,6 @@ public final class VerifiedBackup {
   private void check(BackupFormat.FrameReader reader, LongConsumer progress) throws IOException {
     int sections = 0;
     int blobs = 0;
-    boolean promisesBlobs = false;
     Set<String> contents = new HashSet<>();
     BackupFormat.Frame frame = reader.next();
     for (; frame.type() != BackupFormat.END; frame = reader.next()) {
@@ -170,19 +171,19 @@ public final class VerifiedBackup {
     return new OperationFailure("the file has changed since it was verified");
   }
 
-  /** Returns a page with only those rows of this one that lie in a range. */
-  byte[] select(byte[] page, Arc range) {
+  /** See {@link BackupVerifier#select}. */
+  Optional<byte[]> select(byte[] page, String prefix, Arc range) {
     try {
-      return verifier.select(page, range);
+      return verifier.select(page, prefix, range);
     } catch (IllegalArgumentException fault) {
       throw changed();
     }
   }
 
-  /** Returns the plan for restoring this file, which is the same in every run. */
-  public RestorePlan plan(int epochs) {
+  /** See {@link BackupVerifier#plan}. */
+  public RestorePlan plan(Instant now, int epochs) {
     try {
-      return verifier.plan(ByteBuffer.wrap(digest).getLong() >>> Short.SIZE, epochs);
+      return verifier.plan(ByteBuffer.wrap(digest).getLong() >>> Short.SIZE, now, epochs);
     } catch (IllegalArgumentException outOfRange) {
       throw new OperationFailure(String.valueOf(outOfRange.getMessage()));
     }
@@ -199,6 +200,7 @@ public final class VerifiedBackup {
         verifier.missing(),
         List.copyOf(lostBlobs),
         wholeBlobs.cardinality(),
+        promisesBlobs ? 0 : verifier.blobs().size(),
         size);
   }
 }

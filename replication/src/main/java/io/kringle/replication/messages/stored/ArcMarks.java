@@ -3,7 +3,9 @@ package io.kringle.replication.messages.stored;
 import io.kringle.replication.Epochs;
 import io.kringle.ring.Message;
 import io.kringle.spi.RestorePlan;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The facts that the kinds of data store about a whole key range (arc), beside its rows. Raft
@@ -20,8 +22,7 @@ import java.util.Optional;
  * @param restore the arc's restore from a backup, which skips versions too
  * @param reserved epochs that are in use beyond the arc's own: those of the latest range that was
  *     declared empty, in case it is lost again, and those of records merged from a backup
- * @param hasTransactions whether a transaction has ever tried to write a record of the arc, or a
- *     write has had an attachment; backups then need a cut
+ * @param hasTransactions unused; formats 1 to 3 set it
  * @param versionBase exceeds every version from before the latest recovery; 0 without a recovery
  * @param possibleLoss the first generation after the latest recovery, until an operator dismisses
  *     that it may have lost writes; otherwise 0
@@ -56,11 +57,6 @@ public record ArcMarks(
         hasTransactions,
         versionBase,
         possibleLoss);
-  }
-
-  public ArcMarks withTransactions() {
-    return new ArcMarks(
-        purgedIndex, purgedVersion, restore, reserved, true, versionBase, possibleLoss);
   }
 
   /**
@@ -104,6 +100,13 @@ public record ArcMarks(
     return restore.isPresent() && !restore.get().isFinished();
   }
 
+  /** Returns the numbers with which the arc was restored; none without a restore. */
+  public Epochs restored() {
+    return restore
+        .map(mark -> new Epochs(mark.plan().versionBase(), mark.plan().recoveries()))
+        .orElse(Epochs.NONE);
+  }
+
   /** Adds the recoveries that the arc has taken over with restored data to its own. */
   public int recoveries(int own) {
     return own + (restore.isPresent() ? restore.get().plan().recoveries() : 0);
@@ -116,14 +119,20 @@ public record ArcMarks(
 
   /** Returns the marks after a step of a restore. A step out of turn has no effect. */
   public ArcMarks after(RestorePlan plan, RestoreMark.Step step) {
-    Optional<RestoreMark> closed = Optional.of(new RestoreMark(plan, false));
+    Optional<RestoreMark> closed = restore.filter(mark -> mark.is(plan, false));
     Optional<RestoreMark> next =
         switch (step) {
           case CHECK, RESERVE, VERIFY -> restore;
-          case CLOSE -> restore.or(() -> closed);
-          case CANCEL -> restore.equals(closed) ? Optional.empty() : restore;
-          case FINISH ->
-              restore.equals(closed) ? Optional.of(new RestoreMark(plan, true)) : restore;
+          // A repeated restore is later, so its numbers are higher.
+          case CLOSE ->
+              restore.isEmpty()
+                      || closed
+                          .filter(mark -> mark.plan().versionBase() < plan.versionBase())
+                          .isPresent()
+                  ? Optional.of(new RestoreMark(plan, false))
+                  : restore;
+          case CANCEL -> closed.isPresent() ? Optional.empty() : restore;
+          case FINISH -> closed.map(mark -> new RestoreMark(mark.plan(), true)).or(() -> restore);
         };
     Epochs planned = new Epochs(plan.versionBase(), plan.recoveries());
     return new ArcMarks(
@@ -141,7 +150,10 @@ public record ArcMarks(
     return new ArcMarks(
         Math.max(purgedIndex, other.purgedIndex),
         Math.max(purgedVersion, other.purgedVersion),
-        restore.filter(RestoreMark::isFinished).or(() -> other.restore).or(() -> restore),
+        Stream.concat(other.restore.stream(), restore.stream())
+            .max(
+                Comparator.comparing(RestoreMark::isFinished)
+                    .thenComparingLong(mark -> mark.plan().versionBase())),
         reserved.max(other.reserved),
         hasTransactions || other.hasTransactions,
         Math.max(versionBase, other.versionBase),

@@ -7,6 +7,11 @@ import io.kringle.spi.RestorePlan;
  * closed to clients until its restore is finished.
  */
 public record RestoreMark(RestorePlan plan, boolean isFinished) {
+  /** Whether this marks the restore of a plan's backup, in that state. */
+  public boolean is(RestorePlan other, boolean finished) {
+    return plan.backup() == other.backup() && isFinished == finished;
+  }
+
   /** A step of a restore, which is applied to one arc after another. */
   public enum Step {
     /** Verifies that the arc is empty or belongs to this restore, and changes nothing. */

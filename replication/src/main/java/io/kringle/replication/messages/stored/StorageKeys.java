@@ -90,6 +90,11 @@ public final class StorageKeys {
     return new RecordKey(record, VALUE + record + "s");
   }
 
+  /** Whether a key is that of a {@link Stored.WriteReceipt}. */
+  public static boolean isWriteReceipt(String key) {
+    return isValue(key) && key.startsWith("r", VALUE.length() + HEX);
+  }
+
   /** Whether a row only accompanies a record, as a large value or a receipt. */
   public static boolean isValue(String key) {
     return key.startsWith(VALUE);

@@ -120,7 +120,8 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
         .settled(collection)
         .filter(leader -> !leader.duty(CollectionLeader.class).collections.isClosed(collection))
         .map(leader -> leader.replica)
-        .map(here -> new LeaderTerm(here.arc, here.term(), here.recoveries()));
+        .map(here ->
+            new LeaderTerm(here.arc, here.term(), here.recoveries(), here.marks().restored()));
   }
 
   @Override

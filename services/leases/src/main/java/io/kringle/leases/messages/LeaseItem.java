@@ -4,6 +4,7 @@ import io.kringle.Names;
 import io.kringle.RingClient;
 import io.kringle.common.Ranges;
 import io.kringle.common.access.Grant;
+import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.ClientProfile;
 import io.kringle.replication.service.VerifiedClient;
 import io.kringle.ring.Added;
@@ -11,6 +12,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.UnknownFields;
+import io.kringle.spi.RestorePlan;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,12 +30,15 @@ public sealed interface LeaseItem extends Message {
   String key();
 
   /**
-   * Returns whether a key is that of a {@link StoredLease}, a {@link Silence} or {@link Withdrawn}.
+   * Returns what a restore makes of an item. A holder in the original ring may have renewed until
+   * just now, so its lease stays for one more time to live, in which it cannot be renewed.
    */
-  static boolean isOfSession(String key) {
-    return key.startsWith(PREFIX + "t")
-        || key.startsWith(PREFIX + "s")
-        || key.equals(Withdrawn.NONE.key());
+  static Optional<Message> restored(Message item) {
+    return switch (item) {
+      case StoredLease lease -> lease.isHeld() ? Optional.of(lease.revoked()) : Optional.empty();
+      case Silence _, Withdrawn _ -> Optional.empty();
+      default -> Optional.of(item);
+    };
   }
 
   /**
@@ -178,7 +183,7 @@ public sealed interface LeaseItem extends Message {
   /**
    * The source of a shard's tokens, which outlives its leases. A token is an epoch followed by a
    * count. Whatever may have lost leases, such as a recovery or a restore from a backup, must
-   * {@linkplain #nextEpoch start a new epoch}.
+   * {@linkplain #in skip the tokens that they may have had}.
    *
    * @param last the last token that was issued, or the start of the epoch
    * @param recoveries the number of recoveries of the arc that {@code last} accounts for
@@ -193,7 +198,7 @@ public sealed interface LeaseItem extends Message {
     public static final TokenCounter INITIAL = new TokenCounter(0, 0, false, 0, UnknownFields.NONE);
 
     /** Keeps tokens below 2^53, which every JSON parser reads exactly, for 2 047 epochs. */
-    private static final int COUNT_BITS = 42;
+    private static final int COUNT_BITS = RestorePlan.TOKEN_COUNT_BITS;
 
     public TokenCounter {
       Ranges.notNegative("last", last);
@@ -208,6 +213,19 @@ public sealed interface LeaseItem extends Message {
 
     public TokenCounter next() {
       return new TokenCounter(last + 1, recoveries, isRecovering, since, unknown);
+    }
+
+    /** Returns the counter after the restore and the recoveries that it has not seen yet. */
+    public TokenCounter in(LeaderTerm term) {
+      int restored = term.restored().recoveries();
+      if (recoveries < restored) {
+        long base = term.restored().version();
+        // After a recovery, the tokens of the original ring may be ahead of the clock.
+        long first =
+            last < base ? base : nextEpoch(recoveries + 2).last + base % (1L << COUNT_BITS);
+        return new TokenCounter(first, restored, true, 0, unknown).in(term);
+      }
+      return recoveries == term.recoveries() ? this : nextEpoch(term.recoveries());
     }
 
     /** Skips one epoch per new recovery, as the start of an earlier epoch may have been lost. */

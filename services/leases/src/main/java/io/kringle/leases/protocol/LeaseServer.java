@@ -70,9 +70,7 @@ final class LeaseServer {
             .prefetchOthers(this::prefetchOthers)
             .sharded(LeaseShards.ALL, "the lease table", LeaseServer::hasClocks)
             .keepOnDelete(LeaseServer::nextEpoch)
-            // Holders and waiters belong to the original ring.
-            .onRestore(
-                (key, item) -> LeaseItem.isOfSession(key) ? Optional.empty() : Optional.of(item))
+            .onRestore((_, item) -> LeaseItem.restored(item))
             .start(node);
   }
 

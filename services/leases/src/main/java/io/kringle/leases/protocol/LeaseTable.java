@@ -10,6 +10,7 @@ import io.kringle.leases.messages.LeaseItem.StoredLease;
 import io.kringle.leases.messages.LeaseItem.TokenCounter;
 import io.kringle.leases.messages.LeaseItem.Withdrawn;
 import io.kringle.leases.messages.LeaseMessage.Kind;
+import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.TokenCharges;
 import io.kringle.ring.Message;
@@ -57,12 +58,12 @@ final class LeaseTable {
   private long heapBytes;
 
   /** Loads the items. If the arc was recovered since they were written, a new epoch starts. */
-  LeaseTable(CollectionView view, TokenCharges tokens, int recoveries) {
+  LeaseTable(CollectionView view, TokenCharges tokens, LeaderTerm term) {
     this.tokens = tokens;
     this.view = view;
     view.all(LeaseItem.class, LeaseItem.PREFIX).forEach(found -> index(found.item()));
     // Every leader derives the same epoch, so it can wait for the next write of the counter.
-    index(counter.recoveries() == recoveries ? counter : counter.nextEpoch(recoveries));
+    index(counter.in(term));
   }
 
   TokenCounter counter() {

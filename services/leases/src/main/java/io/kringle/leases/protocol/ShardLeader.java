@@ -71,7 +71,7 @@ final class ShardLeader implements ServiceState {
     this.server = server;
     released = new ReleasedKeys(context);
     sweep = new Alarm(context, this::expire);
-    table = new LeaseTable(context.items(), context.tokens(), context.term().recoveries());
+    table = new LeaseTable(context.items(), context.tokens(), context.term());
     expiry = new LeaseExpiry(context, table, server.knownSilences(context.id()));
     // Otherwise each change of the leader would restart the delay.
     long since = table.counter().since();
@@ -411,7 +411,7 @@ final class ShardLeader implements ServiceState {
 
   private String describeRecovery() {
     long seconds = Duration.ofNanos(Math.max(0, recoveryEnd - context.now())).toSeconds() + 1;
-    return ("key range %016x was recovered by force, and grants no lease for another %s"
+    return ("key range %016x was restored or recovered by force, and grants no lease for another %s"
             + " (leases.recovery-delay)")
         .formatted(context.term().arc(), DurationText.of(Duration.ofSeconds(seconds)));
   }

@@ -40,12 +40,9 @@ public final class RingContext extends RunContext {
   /** Longer than failure detection takes. */
   private static final Duration STABLE_PERIOD = Duration.ofSeconds(10);
 
-  private static final double NEEDS_CUTS = 0.8;
-
   private final RunConfig config;
   private final boolean hasOperator;
   private final boolean isLight;
-  private final boolean mayNeedCuts;
   private final Fleet fleet = new Fleet(this);
   private final OpenCalls calls = new OpenCalls(this);
   private final RepairChecker repairs = new RepairChecker();
@@ -84,7 +81,6 @@ public final class RingContext extends RunContext {
     this.hasOperator = hasOperator;
     this.isLight = isLight;
     faultRandom = new SeededRandom(random().word());
-    mayNeedCuts = !hasOperator || random().chance(NEEDS_CUTS);
   }
 
   /**
@@ -129,14 +125,6 @@ public final class RingContext extends RunContext {
   /** Returns whether neither faults nor procedures disturb the ring. */
   public boolean isUndisturbed() {
     return !hasOperator && config.faults().isEmpty() && faultEndNanos == 0;
-  }
-
-  /**
-   * Returns whether this run may use transactions and durable entities. The other runs cover the
-   * backups that copy each arc on its own.
-   */
-  public boolean mayNeedCuts() {
-    return mayNeedCuts;
   }
 
   /** Returns whether the clients of this run host services and entities. */

@@ -13,6 +13,7 @@ import io.kringle.sim.fleet.SimulatedMachine;
 import io.kringle.sim.fleet.Traffic;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
+import io.kringle.testkit.Simulation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -82,7 +83,7 @@ record BackupProcedures(
 
   /** Takes a backup while the applications run, and lets it age. */
   private Backup backUp() {
-    terminal.note("backup --blobs");
+    terminal.note("backup");
     long began = context.now();
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     try {
@@ -111,7 +112,7 @@ record BackupProcedures(
           new RestoreRun(
               this,
               verified,
-              RestoreRun.DEFAULT_EPOCHS,
+              verified.plan(Simulation.BEGIN.plusNanos(context.now()), 0),
               RestoreRun.Writers.SEQUENTIAL,
               bytes -> {}),
           new ByteArrayInputStream(backup.file.array()));

@@ -55,7 +55,6 @@ public final class EntitiesDriver implements Driver {
   private final Set<String> keys = new TreeSet<>();
   private final Map<String, Journal> audited = new TreeMap<>();
   private final RepeatedCommands repeats;
-  private final boolean isOpen;
   private int bursts;
 
   /** Part of the names of the registers, because a restore takes them back in time. */
@@ -63,7 +62,6 @@ public final class EntitiesDriver implements Driver {
 
   private EntitiesDriver(RingContext context) {
     this.context = context;
-    isOpen = context.mayNeedCuts();
     repeats = new RepeatedCommands(context);
   }
 
@@ -82,9 +80,6 @@ public final class EntitiesDriver implements Driver {
 
   @Override
   public void act(Application node) {
-    if (!isOpen) {
-      return;
-    }
     bursts++;
     repeats.act(node);
     boolean isAccount = context.random().chance(0.4);

@@ -1,6 +1,5 @@
 package io.kringle.workloads.store;
 
-import java.util.Map;
 import io.kringle.Kringle;
 import io.kringle.sim.FaultKind;
 import io.kringle.sim.Figure;
@@ -12,9 +11,9 @@ import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /**
  * Starts three nodes that expect each other, with writes and faults from time zero. At the first
@@ -35,7 +34,7 @@ public final class FoundingRun {
 
   private static final List<Integer> NODES = List.of(1, 2, 3);
   private static final Map<String, ?> SETTINGS =
- Map.of("seeds", List.of("kringle:7400"), "expect", NODES.size(), "start-timeout", "10m");
+      Map.of("seeds", List.of("kringle:7400"), "expect", NODES.size(), "start-timeout", "10m");
   private static final Duration CALL_INTERVAL = Duration.ofMillis(20);
   private static final Duration MAX_FAULT = Duration.ofSeconds(8);
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -85,7 +84,8 @@ public final class FoundingRun {
     if (!runUntilPromise(LIMIT)) {
       return Optional.of("the ring has acknowledged no write");
     }
-    int victim = context.faultRandom().chance(0.7) ? founder : context.faultRandom().pick(others(founder));
+    int victim =
+        context.faultRandom().chance(0.7) ? founder : context.faultRandom().pick(others(founder));
     context.log("node" + victim + " is lost with its disk");
     isDiskLost = true;
     if (ring.isUp(victim)) {

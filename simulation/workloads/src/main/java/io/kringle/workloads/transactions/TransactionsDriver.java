@@ -115,7 +115,7 @@ public final class TransactionsDriver implements Driver {
   public void act(Application node) {
     int client = context.random().between(1, context.config().get(CLIENTS));
     ClientCall last = calls.get(client);
-    if (context.mayNeedCuts() && (last == null || !last.isOpen())) {
+    if (last == null || !last.isOpen()) {
       ClientCall call = new ClientCall(context, node);
       calls.put(client, call);
       // Only the bank shows whether a backup is consistent.

@@ -11,6 +11,7 @@ import io.kringle.sim.fleet.Volume;
 import io.kringle.sim.run.Run;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.Workload;
 import io.kringle.testkit.TestSize;
 import io.kringle.workloads.Workloads;
 import io.kringle.workloads.blobs.BlobsDriver;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The documented procedures lose nothing, and the simulation would notice if they did. */
 final class LifecycleWorkloadTest {
@@ -57,6 +59,19 @@ final class LifecycleWorkloadTest {
 
     assertThat(first.violation()).isEmpty();
     assertThat(second.traceHash()).isEqualTo(first.traceHash());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  @Tag("long")
+  void restoredRingHasOneMomentAndRevivesNothing(int round) {
+    Workload lifecycle =
+        Workloads.ALL.stream()
+            .filter(each -> each.name().equals("lifecycle"))
+            .findAny()
+            .orElseThrow();
+
+    assertThat(lifecycle.run(only(Procedure.RESTORE, round)).violation()).isEmpty();
   }
 
   /** In small tests, the features other than blobs and the store take turns. */

@@ -3,6 +3,7 @@ package io.kringle.tasks.protocol.partition;
 import io.kringle.Finding;
 import io.kringle.Names;
 import io.kringle.common.Alarm;
+import io.kringle.common.Deduplication;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.HealthReport;
@@ -134,10 +135,19 @@ public final class PartitionLeader implements ServiceState {
   }
 
   private static Optional<Message> restored(String key, Message item) {
-    return item instanceof TaskItem.SenderCursor sender
-        ? Optional.of(
-            new TaskItem.SenderCursor(sender.cursor().restored(), sender.task(), sender.expires()))
-        : Optional.of(item).filter(any -> PartitionKeys.isRestored(key, item));
+    return switch (item) {
+      case TaskItem.SenderCursor sender ->
+          Optional.of(
+              new TaskItem.SenderCursor(
+                  sender.cursor().restored(), sender.task(), sender.expires()));
+      case TaskItem.EnqueueReceipt receipt ->
+          Optional.of(
+              new TaskItem.EnqueueReceipt(
+                  receipt.fingerprint(),
+                  receipt.result(),
+                  receipt.expires() + Deduplication.RESTORE_EXTENSION.toMillis()));
+      default -> Optional.of(item).filter(_ -> PartitionKeys.isRestored(key, item));
+    };
   }
 
   private static Result<TaskMessage.TaskPage> page(List<TaskMessage.TaskInfo> tasks) {
