@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param skipped the number of occurrences that were skipped because they were missed, had expired,
  *     or overlapped the previous task
  * @param reason a human-readable reason why the schedule is not enqueuing a task now
+ * @param token the name and id of the access token that has put the schedule, as in {@code shop
+ *     (1a2b…)}. The schedule goes on if that token is revoked
  */
 public record ScheduleStatus(
     String name,
@@ -24,4 +26,5 @@ public record ScheduleStatus(
     Optional<String> lastTask,
     long added,
     long skipped,
-    String reason) {}
+    String reason,
+    Optional<String> token) {}

@@ -44,7 +44,7 @@ services:
         for name in kringle-1 kringle-2 kringle-3; do
           data=/mnt/$$name/data
           key=$$(kringle node-key --data $$data)
-          kringle ring-key admit --expect 3 --name $$name --node "$$key" --expires 365d >$$data/node.crt.new
+          kringle ring-key admit --expect 3 --name $$name --node "$$key" >$$data/node.crt.new
           mv $$data/node.crt.new $$data/node.crt
           kringle ring-key certificate >/mnt/$$name/ring.crt
         done

@@ -5,12 +5,14 @@ import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.StandardOutput;
 import io.kringle.cli.support.VersionProvider;
+import io.kringle.common.io.HomePaths;
 import io.kringle.common.io.Logs;
 import io.kringle.node.operations.OperationFailure;
 import io.kringle.node.spi.ApiFailures;
 import java.io.CharConversionException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -123,6 +125,7 @@ public final class Main {
     HelpLayout.applyTo(kringle);
     return kringle
         .registerConverter(Duration.class, new DurationConverter())
+        .registerConverter(Path.class, text -> Path.of(HomePaths.expand(text)))
         .setCaseInsensitiveEnumValuesAllowed(true)
         // An argument that begins with @ is data, not the name of an argument file.
         .setExpandAtFiles(false)

@@ -21,6 +21,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +145,16 @@ class InitCommandTest {
   }
 
   @Test
+  void certificatesLastForYears() {
+    output("init --nodes a --local @");
+
+    String until =
+        output("ring-key list --key @/ring.key").replaceAll("(?s).*\t([\\d-]{10})T.*", "$1");
+
+    assertThat(LocalDate.parse(until)).isAfter(LocalDate.now(ZoneOffset.UTC).plusYears(9));
+  }
+
+  @Test
   void nodesOnSeveralMachinesListenEverywhereAndAdvertiseTheirHosts() {
     output("init --nodes a.example,192.0.2.2,2001:db8::3 @");
     NodeConfig last = settings("2001:db8::3");
@@ -182,6 +194,22 @@ class InitCommandTest {
     assertThatThrownBy(() -> start("client")).hasMessageContaining("revoked");
     assertThat(run("get greeting --profile @/admin.profile --token " + token)).isNotZero();
     assertThat(output("token list --profile @/admin.profile").lines()).hasSize(1);
+  }
+
+  @Test
+  void revocationEndsCreatedTokensAndListsThemWithTheirSchedules() throws IOException {
+    startRingOfOne();
+    String admin = " --profile @/admin.profile";
+    String leaked = output("token create leaked --role admin" + admin);
+    String child = output("token create child --role admin --token " + leaked + admin);
+    output("schedule put mail tick body --every 1h --token " + child + admin);
+
+    String listed = output("token revoke " + leaked + admin);
+
+    assertThat(listed.lines()).hasSize(2);
+    assertThat(listed).contains("revoked token", "child", "kept schedule tick of queue mail");
+    assertThat(run("token list --token " + child + admin)).isNotZero();
+    assertThat(output("schedule list" + admin)).contains("tick");
   }
 
   @Test

@@ -90,7 +90,7 @@ class RingKeyCommandTest {
 
     assertThat(renewed.id()).isEqualTo(first.id()).isNotEqualTo(other.id());
     // Real time: the test has a day to get here.
-    assertThat(Duration.between(Instant.now(), renewed.until()).toDays()).isEqualTo(89);
+    assertThat(Duration.between(Instant.now(), renewed.until()).toDays()).isEqualTo(3649);
     assertThat(output("ring-key", "list", "--key", key()).lines()).hasSize(3);
     assertThat(output("ring-key", "revoke", "--key", key(), "oven-1").lines()).hasSize(1);
     assertThat(run("ring-key", "revoke", "--key", key(), "oven-9")).isEqualTo(Exit.NOT_FOUND);

@@ -51,7 +51,7 @@ class ScriptTest {
             directory.resolve("node.log"),
             Duration.ofSeconds(60),
             Main.class.getName(),
-            List.of("node", "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"));
+            List.of("node", "--memory", "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"));
     firstRun = bash("$K --version");
   }
 

@@ -1,7 +1,11 @@
 package io.kringle.cli.node;
 
+import io.kringle.Durability;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
+import io.kringle.common.io.HomePaths;
+import io.kringle.common.io.Logs;
+import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.NodeSettings;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -79,8 +83,13 @@ public final class NodeCommand implements Callable<Integer> {
       paramLabel = "DIR",
       description =
           "Directory in which the node stores its identity, known peers and records."
-              + " Default: memory only.")
+              + " Default: ~/.local/state/kringle/PORT, after the port of --listen.")
   private Optional<Path> data = Optional.empty();
+
+  @Option(
+      names = "--memory",
+      description = "Keep records only in memory, and lose them at the end.")
+  private boolean isInMemory;
 
   @Option(
       names = "--http",
@@ -162,15 +171,41 @@ public final class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var sources =
-        new NodeSettings.Sources("the command line", options(), System.getenv(), config, Map.of());
-    NodeSettings settings = ArgumentChecks.parsed(() -> NodeSettings.read(sources));
+    NodeSettings settings = settings();
     if (printConfig) {
       settings.lines().forEach(System.out::println);
       return Exit.DONE;
     }
     NodeLogging.apply(settings.config().log());
+    settings
+        .config()
+        .data()
+        .ifPresent(path -> Logs.get(NodeCommand.class).info("using the data directory {}", path));
     return NodeProcess.run(settings.config());
+  }
+
+  NodeSettings settings() {
+    var sources =
+        new NodeSettings.Sources("the command line", options(), System.getenv(), config, Map.of());
+    return ArgumentChecks.parsed(() -> onDisk(NodeSettings.read(sources)));
+  }
+
+  /** The port tells the nodes of a machine apart, wherever they are started from. */
+  private static NodeSettings onDisk(NodeSettings settings) {
+    NodeConfig config = settings.config();
+    if (config.client()
+        || config.data().isPresent()
+        || config.durability() == Durability.MEMORY
+        || config.storage().engine().isPresent()) {
+      return settings;
+    }
+    Path state =
+        Optional.ofNullable(System.getenv("XDG_STATE_HOME"))
+            .map(Path::of)
+            .filter(Path::isAbsolute)
+            .orElseGet(() -> HomePaths.home().resolve(".local/state"));
+    return settings.withData(
+        state.resolve("kringle/" + config.listen().port()), "the default of kringle node");
   }
 
   /** Returns the options as settings, named as in {@code reference.conf}. */
@@ -188,6 +223,9 @@ public final class NodeCommand implements Callable<Integer> {
     ca.ifPresent(file -> settings.put("security.issuers", file));
     expect.ifPresent(nodes -> settings.put("expect", nodes));
     data.ifPresent(path -> settings.put("data", path.toString()));
+    if (isInMemory) {
+      settings.put("durability", "memory");
+    }
     http.ifPresent(text -> settings.put("http", text));
     grpc.ifPresent(text -> settings.put("grpc.listen", text));
     if (!floodSeeds.isEmpty()) {

@@ -18,14 +18,17 @@ import picocli.CommandLine.Option;
 
 /** Holds the command-line options for node certificates, and issues certificates with them. */
 final class AdmissionOptions {
+  /** A ring stops when its certificates expire, and a lost key can be revoked instead. */
+  static final Duration DEFAULT_LIFETIME = Duration.ofDays(3_650);
+
   /** The length of the key prefix that is the default name of a node. */
   private static final int DEFAULT_NAME_LENGTH = 8;
 
   @Option(
       names = "--expires",
       paramLabel = "TIME",
-      description = "Lifetime of the certificate. Default: 90d.")
-  private Duration expires = Duration.ofDays(90);
+      description = "Lifetime of the certificate. Default: 3650d.")
+  private Duration expires = DEFAULT_LIFETIME;
 
   @Option(
       names = "--tags",

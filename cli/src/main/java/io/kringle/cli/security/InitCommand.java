@@ -73,8 +73,8 @@ public final class InitCommand implements Runnable {
   @Option(
       names = "--expires",
       paramLabel = "TIME",
-      description = "Lifetime of the nodes' certificates. Default: 365d.")
-  private Duration expires = Duration.ofDays(365);
+      description = "Lifetime of the nodes' certificates. Default: 3650d.")
+  private Duration expires = AdmissionOptions.DEFAULT_LIFETIME;
 
   @Parameters(paramLabel = "DIR", description = "The directory to create. It must not exist.")
   private Path directory = Path.of("");

@@ -52,8 +52,8 @@ final class Rollout {
   @Option(
       names = "--expires",
       paramLabel = "TIME",
-      description = "Lifetime of the certificates. Default: 365d.")
-  private Duration expires = Duration.ofDays(365);
+      description = "Lifetime of the certificates. Default: 3650d.")
+  private Duration expires = AdmissionOptions.DEFAULT_LIFETIME;
 
   @Option(
       names = "--timeout",

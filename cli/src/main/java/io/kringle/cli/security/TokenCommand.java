@@ -75,7 +75,7 @@ public final class TokenCommand {
         .forEach(page -> page.tokens().forEach(token -> node.print(token, format(token))));
   }
 
-  private static String format(TokenJson.Description token) {
+  static String format(TokenJson.Description token) {
     return "%s %s: %s; keys %s; topics %s; until %s"
         .formatted(
             token.id(),
@@ -94,16 +94,22 @@ public final class TokenCommand {
   }
 
   @Command(
-      description = "Revoke a token; exit 3 if it does not exist. All nodes reject it within 10 s.")
+      description = {
+        "Revoke a token, and those that it has created; exit 3 if there is none.",
+        "All nodes reject them within 10 s. Their schedules go on, and the command lists both."
+      })
   void revoke(
       @Mixin ClientOptions node,
       @Parameters(
               paramLabel = "ID",
               description = "The token id, from 'token list', or the whole token.")
-          String token) {
+          String token,
+      @Option(
+              names = "--keep-created",
+              description = "Keep the tokens that it has created, as in a rotation.")
+          boolean keepsCreated) {
     // URLs end up in the logs of proxies, so the secret is not sent.
-    node.client()
-        .delete(AdminPaths.TOKEN, token.replaceFirst("(?s)^\\s*kringle_([^_]+)_.*", "$1"))
-        .send();
+    String id = token.replaceFirst("(?s)^\s*kringle_([^_]+)_.*", "$1");
+    new TokenRevocation(node, id.strip(), keepsCreated).run();
   }
 }

@@ -27,7 +27,8 @@ class ScheduleCommandTest {
             Optional.empty(),
             added,
             skipped,
-            "");
+            "",
+            Optional.empty());
 
     assertThat(ScheduleCommand.format(schedule)).isEqualTo(line);
   }

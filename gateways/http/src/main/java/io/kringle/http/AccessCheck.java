@@ -42,6 +42,11 @@ final class AccessCheck {
             maxRequests, "connections", maxRequests + " requests are in progress; retry later");
   }
 
+  /** Whether the node requires no tokens. */
+  boolean isOpen() {
+    return authenticator.isEmpty();
+  }
+
   /**
    * Calls the handler if the caller is authorized. Otherwise fails with 400 or 401 for an invalid
    * token, 403 for missing permissions, 429 after too many invalid tokens, or 503 if the token

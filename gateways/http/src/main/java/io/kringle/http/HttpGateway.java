@@ -1,6 +1,7 @@
 package io.kringle.http;
 
 import io.kringle.common.access.GatewayCallers;
+import io.kringle.common.io.LoopbackPeer;
 import io.kringle.http.route.IdempotencyKey;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.ReadWindow;
@@ -12,10 +13,12 @@ import io.kringle.http.route.RouteContext;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.RequestHandler;
 import io.kringle.http.server.Response;
+import io.kringle.spi.GatewaySettings;
 import io.micrometer.observation.ObservationRegistry;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -124,6 +127,18 @@ final class HttpGateway implements RequestHandler {
 
   private static boolean isListing(Route route) {
     return route.method().equals(HttpMethod.GET) && route.parameters().contains("after");
+  }
+
+  @Override
+  public Optional<String> denial(InetSocketAddress local, InetSocketAddress remote) {
+    GatewaySettings settings = context.settings().gateway();
+    return settings.access().isEmpty()
+            && access.isOpen()
+            && !LoopbackPeer.of(local, remote).isAdmitted()
+        ? Optional.of(
+            "a node without tokens serves only the user that runs it: set"
+                + " kringle.http-gateway.access to tokens, or to open for all users")
+        : Optional.empty();
   }
 
   @Override

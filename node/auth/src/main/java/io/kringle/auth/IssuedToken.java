@@ -18,9 +18,19 @@ import java.util.Set;
  * The stored form of an access token: its permissions and its hash, but not its secret.
  *
  * @param hash the SHA-256 of the token, in Base64
+ * @param creators the ids of the stored token that created this one, of its creator, and so on
  */
-public record IssuedToken(Grant grant, String hash, Instant created) {
+public record IssuedToken(Grant grant, String hash, Instant created, List<String> creators) {
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  public IssuedToken {
+    creators = List.copyOf(creators);
+  }
+
+  /** Creates a token that no stored token has created. */
+  public IssuedToken(Grant grant, String hash, Instant created) {
+    this(grant, hash, created, List.of());
+  }
 
   boolean isExpired(Instant now) {
     return grant.expires().filter(end -> !now.isBefore(end)).isPresent();
@@ -33,6 +43,9 @@ public record IssuedToken(Grant grant, String hash, Instant created) {
     grant.topics().forEach(json.putArray("topics")::add);
     json.put("created", created.toString());
     grant.expires().ifPresent(end -> json.put("expires", end.toString()));
+    if (!creators.isEmpty()) {
+      creators.forEach(json.putArray("creators")::add);
+    }
     return json.put("hash", hash).toString().getBytes(StandardCharsets.UTF_8);
   }
 
@@ -53,7 +66,10 @@ public record IssuedToken(Grant grant, String hash, Instant created) {
               Optional.ofNullable(json.get("expires")).map(end -> Instant.parse(end.asText())));
       return Optional.of(
           new IssuedToken(
-              grant, json.path("hash").asText(), Instant.parse(json.path("created").asText())));
+              grant,
+              json.path("hash").asText(),
+              Instant.parse(json.path("created").asText()),
+              texts(json.path("creators"))));
     } catch (IOException | DateTimeException damaged) {
       return Optional.empty();
     }

@@ -2,6 +2,7 @@ package io.kringle.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.auth.Authenticator.Verdict;
 import io.kringle.common.access.Grant;
@@ -59,6 +60,52 @@ class AuthenticatorTest {
     assertThat(resultOf(tokens.list(Optional.empty())).tokens()).containsExactly(created.issued());
     assertThat(new String(records.get(records.firstKey()), StandardCharsets.UTF_8))
         .doesNotContain(created.text());
+  }
+
+  private Tokens.Created issueBy(Tokens.Created creator) {
+    Grant grant = creator.issued().grant();
+    return resultOf(tokens.issue(grant, CREATED, grant));
+  }
+
+  private static String id(Tokens.Created token) {
+    return token.issued().grant().id();
+  }
+
+  @Test
+  void revocationEndsAllDescendantsAndNoOtherToken() {
+    Tokens.Created root = issue(Optional.empty());
+    Tokens.Created leaked = issueBy(root);
+    Tokens.Created sibling = issueBy(root);
+    issueBy(issueBy(leaked));
+
+    resultOf(tokens.revoke(id(leaked)));
+
+    assertThat(resultOf(tokens.list(Optional.empty())).tokens())
+        .containsExactlyInAnyOrder(root.issued(), sibling.issued());
+  }
+
+  @Test
+  void keptDescendantsWorkButCannotEscapeALaterRevocation() {
+    Tokens.Created old = issue(Optional.empty());
+    Tokens.Created successor = issueBy(old);
+
+    resultOf(tokens.revokeAlone(id(old)));
+    Tokens.Created later = issueBy(successor);
+
+    assertThat(present(authenticator, old.text())).isEqualTo(UNKNOWN);
+    assertThat(present(authenticator, later.text())).isInstanceOf(Verdict.Accepted.class);
+    assertThat(resultOf(tokens.revoke(id(old)))).isTrue();
+    assertThat(present(authenticator, later.text())).isEqualTo(UNKNOWN);
+  }
+
+  @Test
+  void descendantCreatesNothingOnceARevocationHasBegun() {
+    Tokens.Created leaked = issue(Optional.empty());
+    Tokens.Created child = issueBy(leaked);
+    records.remove(Tokens.KEY_PREFIX + id(leaked));
+
+    assertThatThrownBy(() -> issueBy(child)).hasMessageContaining("is revoked");
+    assertThat(records).containsOnlyKeys(Tokens.KEY_PREFIX + id(child));
   }
 
   @Test

@@ -21,7 +21,8 @@ final class RingPageBrowserTest extends ConsoleFixture {
 
   private JvmNode process(String name, String... options) {
     List<String> arguments =
-        new ArrayList<>(List.of("node", "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"));
+        new ArrayList<>(
+            List.of("node", "--memory", "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"));
     arguments.addAll(List.of("--name", name));
     arguments.addAll(List.of(options));
     return JvmNode.start(

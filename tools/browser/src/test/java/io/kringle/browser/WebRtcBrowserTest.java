@@ -289,7 +289,8 @@ final class WebRtcBrowserTest {
   @Order(Integer.MAX_VALUE) // It stops the ring.
   void callsSurviveAKilledNodeAndChannelsSurviveTheRing() {
     Page ann = open(0);
-    List<String> arguments = new ArrayList<>(List.of("node", "--listen", "127.0.0.1:0"));
+    List<String> arguments =
+        new ArrayList<>(List.of("node", "--memory", "--listen", "127.0.0.1:0"));
     arguments.addAll(List.of("--config=" + config, "--http=" + http(2)));
     arguments.addAll(List.of("--seeds", first.endpoint()));
     try (JvmNode third =

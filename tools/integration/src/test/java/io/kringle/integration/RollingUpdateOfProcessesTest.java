@@ -44,6 +44,8 @@ final class RollingUpdateOfProcessesTest {
         .ifPresent(seed -> arguments.addAll(List.of("--seeds", seed.listen())));
     if (hasDisk) {
       arguments.addAll(List.of("--data", directory.resolve(name).toString()));
+    } else {
+      arguments.add("--memory");
     }
     JvmNode node =
         JvmNode.start(

@@ -45,6 +45,9 @@ class StartUpTest {
     List<String> all =
         new ArrayList<>(List.of("node", "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"));
     all.addAll(List.of(arguments));
+    if (!all.contains("--data")) {
+      all.add("--memory");
+    }
     return processes.run(all.toArray(String[]::new));
   }
 
@@ -142,11 +145,11 @@ class StartUpTest {
   @Test
   void failsIfPortIsInUse() throws IOException, InterruptedException {
     assertRefused(
-        processes.run("node", "--listen", running.listen(), "--http", "127.0.0.1:0"),
+        processes.run("node", "--memory", "--listen", running.listen(), "--http", "127.0.0.1:0"),
         FAILED,
         running.listen());
     assertRefused(
-        processes.run("node", "--listen", "127.0.0.1:0", "--http", running.http()),
+        processes.run("node", "--memory", "--listen", "127.0.0.1:0", "--http", running.http()),
         FAILED,
         running.http());
   }

@@ -1,6 +1,7 @@
 package io.kringle.http.admin;
 
 import static io.kringle.common.access.Role.ADMIN;
+import static io.kringle.http.model.Parameter.flag;
 import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.Responses.json;
@@ -65,7 +66,12 @@ public final class TokenRoutes implements RouteProvider {
             .returns(Body.json(TokenJson.Description.class), 201)
             .responseHeaders("Location")
             .to(TokenRoutes::create),
-        delete("revokeToken", AdminPaths.TOKEN, ADMIN, "revokes a token")
+        delete(
+                "revokeToken",
+                AdminPaths.TOKEN,
+                ADMIN,
+                "revokes a token, and those that it has created")
+            .parameters(flag("keep-created"))
             .statuses(204, 404)
             .to(TokenRoutes::revoke),
         get(
@@ -112,7 +118,7 @@ public final class TokenRoutes implements RouteProvider {
               Instant now = request.node().clock().now();
               Optional<Instant> expires =
                   expiry(request.caller(), json.expires().map(TokenRoutes::ttl), now);
-              return tokens(request).issue(grant(json, expires), now);
+              return tokens(request).issue(grant(json, expires), now, request.caller());
             })
         .thenApply(token ->
             json(201, describe(token.issued(), Optional.of(token.text())))
@@ -191,6 +197,7 @@ public final class TokenRoutes implements RouteProvider {
         grant.topics(),
         token.created(),
         grant.expires(),
+        token.creators(),
         secret);
   }
 
@@ -211,7 +218,9 @@ public final class TokenRoutes implements RouteProvider {
             .orElseThrow(() ->
                 new ProblemException(404, "this is neither a token nor the id of one" + hint));
     return noContentOr404(
-        tokens(request).revoke(id),
+        request.query().flag("keep-created")
+            ? tokens(request).revokeAlone(id)
+            : tokens(request).revoke(id),
         id.equals("local")
             ? "a node's own token cannot be revoked; delete its file admin-token and restart it"
             : "no token has the id " + Names.abbreviate(id) + hint);

@@ -1,8 +1,10 @@
 package io.kringle.http.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The JSON documents of {@code /v1/tokens}. */
@@ -23,7 +25,10 @@ public final class TokenJson {
       Optional<List<String>> topics,
       Optional<String> expires) {}
 
-  /** A token. Only the response to its creation has the secret, in {@code token}. */
+  /**
+   * A token. Only the response to its creation has the secret, in {@code token}. Revoking any of
+   * its {@code creators} ends it.
+   */
   public record Description(
       String id,
       String name,
@@ -32,7 +37,12 @@ public final class TokenJson {
       List<String> topics,
       Instant created,
       Optional<Instant> expires,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> creators,
       Optional<String> token) {
+    public Description {
+      creators = Objects.requireNonNullElse(creators, List.of());
+    }
+
     @Override
     public String toString() {
       return "token " + id;

@@ -24,6 +24,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -48,6 +49,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   private final ConnectionLimits limits;
   private final Channel channel;
   private final InetAddress from;
+  private final Optional<String> denial;
   private final RequestDecoder decoder;
 
   /** Bounded by one read: the socket is not read while a message waits here. */
@@ -73,6 +75,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
     this.from = from;
     this.decoder = decoder;
     handler = server.handler;
+    denial =
+        handler.denial(
+            (InetSocketAddress) channel.localAddress(),
+            (InetSocketAddress) channel.remoteAddress());
     limits = server.limits;
     long nanos = TICK.toNanos();
     ticks = channel.eventLoop().scheduleWithFixedDelay(this::tick, nanos, nanos, NANOSECONDS);
@@ -138,6 +144,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
     if (head.decoderResult().isFailure()) {
       Throwable cause = head.decoderResult().cause();
       next.reject(handler.reject(status(cause), String.valueOf(cause.getMessage())));
+    } else if (denial.isPresent()) {
+      next.reject(handler.reject(403, denial.get()));
     } else if (isOverCapacity && !handler.isProbe(head)) {
       next.reject(
           handler.reject(503, limits.connections() + " requests are in progress; retry later"));

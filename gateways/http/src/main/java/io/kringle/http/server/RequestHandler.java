@@ -2,6 +2,8 @@ package io.kringle.http.server;
 
 import io.netty.handler.codec.http.HttpRequest;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -10,6 +12,11 @@ import java.util.concurrent.Executor;
  * threads, and must not block.
  */
 public interface RequestHandler {
+  /** Returns why no request of a new connection is served; empty if they are. */
+  default Optional<String> denial(InetSocketAddress local, InetSocketAddress remote) {
+    return Optional.empty();
+  }
+
   /**
    * Handles a request whose body may still be arriving.
    *

@@ -5,7 +5,9 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
 import io.kringle.auth.Tokens;
+import io.kringle.common.io.HomePaths;
 import io.kringle.common.io.Logs;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -94,7 +96,14 @@ public final class NodeSettings {
             merged.withFallback(clientDefaults(all, application)).withFallback(defaults).resolve();
       }
       for (String name : known.names()) {
-        rejectMisplacedSecret(name, all.getValue(name));
+        ConfigValue value = all.getValue(name);
+        rejectMisplacedSecret(name, value);
+        if (value.unwrapped() instanceof String text && text.startsWith("~")) {
+          all =
+              all.withValue(
+                  name,
+                  ConfigValueFactory.fromAnyRef(HomePaths.expand(text)).withOrigin(value.origin()));
+        }
       }
       return new NodeSettings(known, all);
     } catch (ConfigException invalid) {
@@ -184,6 +193,18 @@ public final class NodeSettings {
     return config;
   }
 
+  /** Whether a source other than {@code reference.conf} has set a setting. */
+  public boolean isSet(String name) {
+    return !settings.getValue(name).origin().equals(known.defaults().getValue(name).origin());
+  }
+
+  /** Returns these settings with a data directory. */
+  public NodeSettings withData(Path directory, String origin) {
+    return new NodeSettings(
+        known,
+        settings.withValue("data", ConfigValueFactory.fromAnyRef(directory.toString(), origin)));
+  }
+
   /** Returns the effective settings as lines of HOCON, each with its origin in a comment. */
   public List<String> lines() {
     return known.names().stream().map(this::line).toList();
@@ -191,7 +212,7 @@ public final class NodeSettings {
 
   private String line(String name) {
     ConfigValue value = settings.getValue(name);
-    boolean isDefault = value.origin().equals(known.defaults().getValue(name).origin());
+    boolean isDefault = !isSet(name);
     String origin = isDefault ? "default" : KnownSettings.where(value);
     String text =
         name.equals(TokenSettings.SECRET) && !isDefault

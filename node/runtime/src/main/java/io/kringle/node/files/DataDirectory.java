@@ -15,18 +15,14 @@ import io.kringle.ring.placement.EvenIds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -65,8 +61,6 @@ public final class DataDirectory implements AutoCloseable {
       "kringle.data (--data) must name a writable directory, which a systemd unit must also list"
           + " in ReadWritePaths";
   private static final Logger LOG = Logs.get(DataDirectory.class);
-  private static final Set<StandardOpenOption> LOCK_OPTIONS =
-      EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
 
   private final Path path;
   private final FileChannel lockFile;
@@ -153,14 +147,13 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private static FileChannel lock(Path path) {
-    FileChannel channel;
+    Optional<FileChannel> channel;
     if (Files.exists(path) && !Files.isDirectory(path)) {
       throw refusal(path, "is not a directory: remove the file, or choose another directory");
     }
     try {
       PrivateFiles.createDirectory(path);
-      Path file = path.resolve(LOCK);
-      channel = FileChannel.open(file, LOCK_OPTIONS, PrivateFiles.attributes(file));
+      channel = LockFiles.tryLock(path.resolve(LOCK));
     } catch (FileAlreadyExistsException inTheWay) {
       throw refusal(
           path,
@@ -172,14 +165,8 @@ public final class DataDirectory implements AutoCloseable {
               .formatted(path, FileFailures.explain(unwritable), ANOTHER_DIRECTORY),
           unwritable);
     }
-    if (!tryLock(path, channel)) {
-      KringleException inUse =
-          refusal(
-              path, "is in use by another node: stop that node, or give each its own directory");
-      closeQuietly(channel, inUse);
-      throw inUse;
-    }
-    return channel;
+    return channel.orElseThrow(() ->
+        refusal(path, "is in use by another node: stop that node, or give each its own directory"));
   }
 
   /**
@@ -261,16 +248,6 @@ public final class DataDirectory implements AutoCloseable {
       PrivateFiles.close(path.resolve(SCRATCH));
     } catch (IOException notNow) {
       LOG.debug("cannot restrict the permissions of {}: {}", path, FileFailures.explain(notNow));
-    }
-  }
-
-  private static boolean tryLock(Path path, FileChannel channel) {
-    try {
-      return channel.tryLock() != null;
-    } catch (OverlappingFileLockException heldByThisProcess) {
-      return false;
-    } catch (IOException impossible) {
-      throw NodeFiles.failure("cannot lock the data directory " + path, impossible);
     }
   }
 

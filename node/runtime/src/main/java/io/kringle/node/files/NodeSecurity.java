@@ -83,6 +83,9 @@ public final class NodeSecurity {
     identification =
         new PeerAuthenticator(
             mode, () -> inPublic.map(PublicIdentity::credentials).orElseGet(files::read), clock);
+    if (!isAdmitted && config.security().mode().isEmpty()) {
+      identification.admitOnlyOwnUser();
+    }
     revocations = config.data().map(path -> new RevocationFile(path, identification));
     // Read now, so that an unusable file fails the start.
     token.ifPresent(any -> identification.credentials());

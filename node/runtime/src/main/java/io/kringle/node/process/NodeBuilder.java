@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.Durability;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.KringleCodec;
@@ -156,10 +157,21 @@ public final class NodeBuilder implements KringleBuilder {
   }
 
   public NodeSettings read() {
-    return NodeSettings.read(
-        new NodeSettings.Sources(origin, settings, environment, file, DEFAULTS),
-        ignored,
-        application);
+    NodeSettings all =
+        NodeSettings.read(
+            new NodeSettings.Sources(origin, settings, environment, file, DEFAULTS),
+            ignored,
+            application);
+    NodeConfig config = all.config();
+    if (!config.client()
+        && config.data().isEmpty()
+        && config.durability() != Durability.MEMORY
+        && all.isSet("durability")) {
+      throw new IllegalArgumentException(
+          "kringle.durability promises that writes reach a disk, but the node has none: set"
+              + " kringle.data, or remove the setting");
+    }
+    return all;
   }
 
   /** Starts a node with settings that have been read already. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
+import io.kringle.common.io.HomePaths;
 import io.kringle.node.process.NodeBuilder;
 import io.kringle.ring.Endpoint;
 import io.kringle.testkit.Await;
@@ -54,6 +55,22 @@ class NodeSettingsTest {
         .filter(line -> line.startsWith("kringle." + name + " = "))
         .findFirst()
         .orElseThrow();
+  }
+
+  @Test
+  void tildeInAnyPathIsTheHomeDirectory() throws IOException {
+    NodeConfig config =
+        read(write("a.conf", "kringle { data = \"~/x\", leave-marker = \"~/y\" }")).config();
+
+    assertThat(config.data()).contains(HomePaths.home().resolve("x"));
+    assertThat(config.leaveMarker()).contains(HomePaths.home().resolve("y"));
+  }
+
+  @Test
+  void embeddedMemberWithoutDirectoryRefusesDurabilityOnDisk() {
+    assertThatThrownBy(Kringle.builder().set("durability", "fsync")::settings)
+        .hasMessageContaining("set kringle.data");
+    assertThat(Kringle.builder().set("durability", "memory").settings()).isNotEmpty();
   }
 
   @Test

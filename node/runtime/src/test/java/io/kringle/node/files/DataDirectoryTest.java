@@ -148,15 +148,7 @@ class DataDirectoryTest {
   @Tag("integration")
   void refusesDirectoryLockedByAnotherProcess() throws IOException, InterruptedException {
     Path path = temporary.resolve("data");
-    Process holder =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Holder.class.getName(),
-                path.toString())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
+    Process holder = startHolder(path);
     try {
       assertThat(holder.inputReader().readLine()).isEqualTo("held");
       assertThatThrownBy(() -> open("data")).hasMessageContaining("in use");
@@ -164,6 +156,32 @@ class DataDirectoryTest {
       holder.destroyForcibly().waitFor();
     }
     open("data").close();
+  }
+
+  @Test
+  @Tag("integration")
+  void refusedSecondNodeLeavesTheLockOfTheFirst() throws IOException, InterruptedException {
+    try (DataDirectory _ = open("data")) {
+      assertThatThrownBy(() -> open("data")).hasMessageContaining("in use");
+      Process other = startHolder(temporary.resolve("data"));
+      try {
+        assertThat(other.inputReader().readLine()).isNotEqualTo("held");
+      } finally {
+        other.destroyForcibly().waitFor();
+      }
+    }
+    open("data").close();
+  }
+
+  private static Process startHolder(Path path) throws IOException {
+    return new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-cp",
+            System.getProperty("java.class.path"),
+            Holder.class.getName(),
+            path.toString())
+        .redirectError(ProcessBuilder.Redirect.INHERIT)
+        .start();
   }
 
   /** Holds a directory until its input ends. */

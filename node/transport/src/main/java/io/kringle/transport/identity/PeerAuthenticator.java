@@ -56,6 +56,7 @@ public final class PeerAuthenticator {
   private final AtomicReference<@Nullable TlsState> shown = new AtomicReference<>();
   private final AtomicInteger generation = new AtomicInteger();
   private volatile Optional<AccessTokens> tokens = Optional.empty();
+  private volatile boolean isPrivate;
 
   /** Credentials and their TLS context, which caches the resumable sessions. */
   private record TlsState(Credentials credentials, TlsContext context) {
@@ -74,6 +75,16 @@ public final class PeerAuthenticator {
     this.mode = mode;
     this.source = source;
     this.clock = clock;
+  }
+
+  /** Makes a node without credentials refuse the processes of the machine's other users. */
+  public void admitOnlyOwnUser() {
+    isPrivate = true;
+  }
+
+  /** See {@link #admitOnlyOwnUser}. */
+  public boolean isPrivate() {
+    return isPrivate;
   }
 
   public Mode mode() {

@@ -3,6 +3,7 @@ package io.kringle.transport.tcp;
 import io.kringle.codec.DuplicateRefused;
 import io.kringle.common.io.ConnectionFailures;
 import io.kringle.common.io.Logs;
+import io.kringle.common.io.LoopbackPeer;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.transport.identity.AccessTokens.Verdict;
@@ -18,6 +19,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetAddress;
 import java.util.Optional;
@@ -177,9 +179,10 @@ final class HandshakeHandler {
   }
 
   private void introduced(Hello hello) {
-    Optional<String> objection = proof.objection(hello);
+    Optional<Refusal> objection =
+        proof.objection(hello).map(reason -> new Refusal(true, reason)).or(this::objectionToUser);
     if (objection.isPresent()) {
-      refuse(new Refusal(true, objection.get()));
+      refuse(objection.get());
     } else if (!connection.isDialled() && context.isOwn(hello)) {
       sendRefusal(new Refusal(false, TransportContext.ITSELF));
       connection.markEnded(new ConnectionEnd.Broken("this node has connected to itself"));
@@ -188,6 +191,23 @@ final class HandshakeHandler {
     } else {
       consider(hello);
     }
+  }
+
+  /** A dial is checked too, since anyone can listen on the port of a node that is down. */
+  private Optional<Refusal> objectionToUser() {
+    if (!context.authenticator().isPrivate() || !(channel() instanceof SocketChannel socket)) {
+      return Optional.empty();
+    }
+    LoopbackPeer peer = LoopbackPeer.of(socket.localAddress(), socket.remoteAddress());
+    if (peer == LoopbackPeer.OTHER_USER) {
+      String reason =
+          "the two processes belong to different users, and a node without a certificate admits"
+              + " only its own: set up a ring with 'kringle init', or start both with --insecure"
+              + " (kringle.security.mode = open)";
+      return Optional.of(new Refusal(!connection.isDialled(), reason));
+    }
+    return Optional.of(new Refusal(false, "the connection is closed"))
+        .filter(_ -> !peer.isAdmitted());
   }
 
   private void consider(Hello hello) {

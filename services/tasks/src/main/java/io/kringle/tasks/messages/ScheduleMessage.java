@@ -3,6 +3,7 @@ package io.kringle.tasks.messages;
 import io.kringle.Names;
 import io.kringle.common.Ranges;
 import io.kringle.replication.service.LeaderRequest;
+import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import io.kringle.tasks.messages.TaskMessage.Ack;
 import io.kringle.tasks.messages.TaskMessage.NewTask;
@@ -76,7 +77,8 @@ public sealed interface ScheduleMessage extends Message {
       String lastTask,
       long added,
       long skipped,
-      String reason) {
+      String reason,
+      @Added String token) {
     public ScheduleInfo {
       Names.check(name);
     }

@@ -4,6 +4,7 @@ import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.common.RequestKey;
+import io.kringle.common.access.Grant;
 import io.kringle.replication.OutboxPosition;
 import io.kringle.ring.Added;
 import io.kringle.ring.Id;
@@ -167,6 +168,7 @@ public sealed interface TaskItem extends Message {
    * @param last the latest occurrence that got a task; 0 if there was none
    * @param lastTask the id of that task, or empty
    * @param caughtUp the number of consecutive missed occurrences that got a task
+   * @param token the label of the access token that has put the schedule; empty for none
    */
   record ScheduleState(
       String name,
@@ -181,6 +183,7 @@ public sealed interface TaskItem extends Message {
       long added,
       long skipped,
       int caughtUp,
+      @Added String token,
       UnknownFields unknown)
       implements TaskItem {
     public ScheduleState {
@@ -191,6 +194,7 @@ public sealed interface TaskItem extends Message {
       Ranges.number("skipped", skipped);
       TaskFields.id(lastTask);
       Ranges.count("caughtUp", caughtUp);
+      Grant.checkLabel(token);
     }
 
     /** Returns a copy after some occurrences were enqueued or skipped. */
@@ -209,13 +213,14 @@ public sealed interface TaskItem extends Message {
           added + more,
           skipped + notAdded,
           nowCaughtUp,
+          token,
           unknown);
     }
 
     public ScheduleState withPaused(boolean pauses, long nextTime) {
       return new ScheduleState(
           name, times, missed, overlaps, task, pauses, nextTime, last, lastTask, added, skipped,
-          caughtUp, unknown);
+          caughtUp, token, unknown);
     }
   }
 

@@ -6,6 +6,7 @@ import io.kringle.TaskOptions;
 import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
@@ -73,7 +74,8 @@ public record RingSchedules(PartitionClient requests, String queue) {
             .map(task -> Partitions.externalId(0, task)),
         known.added(),
         known.skipped(),
-        known.reason());
+        known.reason(),
+        Optional.of(known.token()).filter(label -> !label.equals(FairShare.ANONYMOUS)));
   }
 
   private static Optional<Instant> time(long millis) {

@@ -431,6 +431,7 @@ final class ScheduleRunner {
             before.map(known -> known.item().added()).orElse(0L),
             before.map(known -> known.item().skipped()).orElse(0L),
             same.map(ScheduleState::caughtUp).orElse(0),
+            partition.context.tokens().caller(),
             before.map(known -> known.item().unknown()).orElse(UnknownFields.NONE));
     WriteBatch draft = partition.items.batch();
     boolean isSameTask =
@@ -516,6 +517,7 @@ final class ScheduleRunner {
         item.lastTask(),
         item.added(),
         item.skipped(),
-        queries.waitReason(item, wait));
+        queries.waitReason(item, wait),
+        item.token());
   }
 }
