@@ -38,6 +38,9 @@ public final class Follower {
   /** The leader has committed the verified entries up to this index. */
   private long committed;
 
+  /** The leader's commit index, which may be beyond the end of this log. */
+  private long leaderCommit;
+
   /** The commit index in the leader's first message of this term. */
   private OptionalLong firstCommit = OptionalLong.empty();
 
@@ -67,6 +70,7 @@ public final class Follower {
   public void forgetTerm() {
     verified = 0;
     committed = 0;
+    leaderCommit = 0;
     firstCommit = OptionalLong.empty();
     round = 0;
     replica.lease.termEnded();
@@ -156,6 +160,7 @@ public final class Follower {
 
   private void commit(long index) {
     consistency.committed(index);
+    leaderCommit = Math.max(leaderCommit, index);
     committed = Math.max(committed, Math.min(index, verified));
     saved();
   }
@@ -307,7 +312,9 @@ public final class Follower {
 
   /** Applies the committed entries that have become durable, and sends one reply for all. */
   public void saved() {
-    applier.commitTo(Math.min(committed, replica.log.durable()));
+    if (!mayRejoin()) {
+      applier.commitTo(Math.min(committed, replica.log.durable()));
+    }
     if (replyDue
         && replica.isAlive()
         && verified <= replica.log.durable()
@@ -315,6 +322,15 @@ public final class Follower {
       replyDue = false;
       reply(replica.leader().get(), true, verified, round);
     }
+  }
+
+  /**
+   * Whether the log has this node's removal, but not yet the later entries, one of which may add it
+   * again. Applying the removal would discard the records. If it is final, the leader says so.
+   */
+  private boolean mayRejoin() {
+    return replica.log.last() < leaderCommit
+        && !replica.configuration().includes(replica.node.self());
   }
 
   /** Tells a leader that knows of a higher pressure. It learns of a rise with the next reply. */

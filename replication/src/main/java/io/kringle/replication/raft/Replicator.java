@@ -221,7 +221,7 @@ final class Replicator {
     progress.mergeable = reply.mergeable();
     if (reply.accepted()) {
       progress.accepted(reply.index());
-      progress.catchingUp &= replica.log.last() - progress.match > node.config.log().entries() / 4;
+      progress.catchingUp &= isFarBehind(progress);
     } else if (reply.index() == LogMessage.AppendReply.NOTHING) {
       if (reply.generation() > 0) {
         // The member has a replica by now. It ignores offers while it checks another leader's.
@@ -241,6 +241,12 @@ final class Replicator {
       progress.probeFrom(progress.match + 1);
       progress.catchingUp = true;
     }
+  }
+
+  /** A few large entries are as far as many small ones; the log's cache is bounded in bytes. */
+  private boolean isFarBehind(MemberProgress progress) {
+    return replica.log.last() - progress.match > node.config.log().entries() / 4
+        || !replica.log.isCached(progress.match + 1);
   }
 
   /** Whether a member whose log ends at {@code last} needs no snapshot, even if one is offered. */

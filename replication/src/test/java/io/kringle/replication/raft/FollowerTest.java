@@ -95,6 +95,25 @@ final class FollowerTest {
   }
 
   @Test
+  void keepsItsReplicaWhileItReplaysARemovalThatWasUndone() {
+    List<Peer> others = List.of(LEADER, OTHER);
+
+    append(LEADER, 1, 0, 0, 3, new Entry.ChangeMembers(1, LEADER, others, List.of()));
+    assertThat(answerTo(LEADER).index()).isEqualTo(1);
+    append(
+        LEADER,
+        1,
+        1,
+        1,
+        3,
+        new Entry.Noop(1),
+        new Entry.ChangeMembers(1, LEADER, others, List.of(peer(1))));
+    here.save();
+
+    assertThat(here.replica.applied()).isEqualTo(3);
+  }
+
+  @Test
   void appliesAnEntryWithoutReadingItsRecord() {
     Write write = new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v")));
 

@@ -188,6 +188,31 @@ final class ReplicatorTest {
     assertThat(sent()).singleElement().matches(append -> append.previous() == 4);
   }
 
+  @Test
+  void keepsTheLogAfterASnapshotWhileFewButLargeEntriesAreMissing() {
+    here.applier.commitTo(6);
+    here.replica.log.compactTo(4);
+    answer(false, 2);
+    replicator.sendEntries(member);
+    for (int i = 0; i < 20; i++) {
+      Optional<Bytes> value = Optional.of(Bytes.of(new byte[300_000]));
+      here.replica.append(ReplicaFixture.entry(2, new Write("k" + i, WriteCondition.NONE, value)));
+    }
+    here.save();
+    here.applier.commitTo(26);
+    transfer.complete = true;
+    replicator.received(
+        member,
+        new SnapshotMessage.SnapshotStatus(
+            ARC, 1, 2, 4, 2, here.replica.range().to(), Optional.empty(), true, Optional.empty()));
+
+    answer(true, 7);
+    assertThat(member.needed(0)).isEqualTo(7);
+
+    answer(true, 26);
+    assertThat(member.needed(0)).isEqualTo(Long.MAX_VALUE);
+  }
+
   /** Seed 275 of the services: reads without end kept a voter from being filled. */
   @Test
   void resendsOverdueSnapshotChunkDespiteOtherReplies() {

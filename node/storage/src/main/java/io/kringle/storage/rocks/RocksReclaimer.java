@@ -217,12 +217,20 @@ final class RocksReclaimer implements AutoCloseable {
 
   private void compact(Table table, boolean rewriteAll) throws RocksDBException {
     CompactRangeOptions options = new CompactRangeOptions().setExclusiveManualCompaction(false);
+    // The binding creates its flag on first use, and a compaction sees only one that existed
+    // before.
+    options.setCanceled(false);
+    // On a disk that is critical already, a compaction that needs little space must still finish.
+    long floorBytes = Math.min(criticalBytes, freeBytes.getAsLong() / 2);
     if (rewriteAll) {
       options.setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
     }
     Future<?> watchdog =
         threads.scheduleWithFixedDelay(
-            () -> cancelIfNeeded(options), WATCHDOG_MILLIS, WATCHDOG_MILLIS, TimeUnit.MILLISECONDS);
+            () -> cancelIfNeeded(options, floorBytes),
+            WATCHDOG_MILLIS,
+            WATCHDOG_MILLIS,
+            TimeUnit.MILLISECONDS);
     try {
       tables.compact(table, options);
     } finally {
@@ -234,8 +242,8 @@ final class RocksReclaimer implements AutoCloseable {
   }
 
   /** Synchronized with closing the options: a call on a closed handle would crash the process. */
-  private synchronized void cancelIfNeeded(CompactRangeOptions options) {
-    if (options.isOwningHandle() && (closed || freeBytes.getAsLong() < criticalBytes)) {
+  private synchronized void cancelIfNeeded(CompactRangeOptions options, long floorBytes) {
+    if (options.isOwningHandle() && (closed || freeBytes.getAsLong() < floorBytes)) {
       options.setCanceled(true);
     }
   }

@@ -65,6 +65,9 @@ final class RocksTuning implements AutoCloseable {
 
   private static final long MAX_TABLE_FILE_BYTES = 16 << 20;
 
+  /** The manifest is then rewritten. RocksDB's default of 1 GiB exceeds the reserve of the disk. */
+  private static final long MANIFEST_BYTES = 8 << 20;
+
   private static final long INFO_LOG_BYTES = 1L << 20;
   private static final int INFO_LOG_FILES = 2;
   private static final int OPEN_FILES = 512;
@@ -102,6 +105,7 @@ final class RocksTuning implements AutoCloseable {
             .setAdviseRandomOnOpen(false)
             .setMaxOpenFiles(
                 DescriptorShares.TABLE_FILES.fit(OPEN_FILES) / FILE_SHARDS * FILE_SHARDS)
+            .setMaxManifestFileSize(MANIFEST_BYTES)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setMaxLogFileSize(INFO_LOG_BYTES)
             .setKeepLogFileNum(INFO_LOG_FILES)

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -150,6 +151,45 @@ final class BlobFilesTest {
           storage.reclaimer().check(false, System.nanoTime() + AN_HOUR);
           return storage.tables().fileBytes(Table.LOG) < MEMTABLE_BYTES;
         });
+  }
+
+  @Test
+  void closeCancelsARunningCompaction() throws IOException, RocksDBException {
+    for (int round = 0; round < 6; round++) {
+      String prefix = "round " + round + "/";
+      for (int from = 0; from < ROWS; from += 1_000) {
+        ArcStorage.Batch batch = storage.batch();
+        for (int row = from; row < from + 1_000; row++) {
+          batch.putRecord(Id.ofKey(prefix + row), prefix + row, value(row));
+        }
+        storage.commit(batch, durable -> {});
+      }
+    }
+    deleteHalf();
+    storage.tables().flush();
+    // Moves the keys to the last level, so that the only long compaction is that of the blobs.
+    try (CompactRangeOptions all = new CompactRangeOptions()) {
+      storage.tables().compact(Table.RECORDS, all);
+    }
+    Set<String> before = Set.of(blobFiles());
+
+    try (RocksReclaimer reclaimer =
+        new RocksReclaimer(
+            storage.tables(), DeletedBytes.read(directory), () -> 1L << 40, 0, MEMTABLE_BYTES)) {
+      reclaimer.startIfDue();
+      Await.await().until(() -> !before.containsAll(List.of(blobFiles())));
+    }
+
+    assertThat(storage.tables().blobFiles().garbageBytes()).isGreaterThan(ROWS * ROW_BYTES / 4);
+  }
+
+  @Test
+  void manifestIsRewrittenLongBeforeItFillsTheReserve() throws IOException {
+    String[] options = directory.toFile().list((parent, name) -> name.startsWith("OPTIONS-"));
+
+    assertThat(directory.resolve(options[0]))
+        .content()
+        .contains("max_manifest_file_size=8388608\n");
   }
 
   @Test
