@@ -193,6 +193,11 @@ launch() {
       choose_heap
       limit_heap "$heap_mib"
       options+=(-XX:FreqInlineSize=60 -XX:Tier3DelayOn=0 -XX:Tier3DelayOff=0 "${kill_on_oom[@]}")
+      # The memory outside the heap must not grow with the cores: glibc keeps freed memory in eight arenas for each, and
+      # Netty in two. Each compiler thread takes tens of megabytes.
+      export MALLOC_ARENA_MAX=2
+      options+=(-Dio.netty.allocator.numDirectArenas=4 -Dio.netty.allocator.numHeapArenas=4)
+      if (($(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1) > 8)); then options+=(-XX:CICompilerCount=4); fi
       # Otherwise the loading of classes causes several full collections, the last ones under load.
       options+=(-XX:MetaspaceSize=96m)
       # By default, a heap starts with a 64th of the machine's memory, and a third of that is in use at once.

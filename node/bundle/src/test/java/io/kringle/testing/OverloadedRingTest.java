@@ -7,6 +7,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleException.Kind;
 import io.kringle.KringleFuture;
 import io.kringle.Lease;
+import io.kringle.ScanOptions;
 import io.kringle.Update;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.testkit.TestSize;
@@ -151,6 +152,36 @@ class OverloadedRingTest {
   @MethodSource("otherLanes")
   void tenTimesTheCapacityKeepsGoodputAndLeasesInEveryOtherLane(String lane) {
     overload(lane);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"put", "putAll", "get", "getAll", "scan", "publish"})
+  void burstOfLargeValuesIsServedOrRejectedAndLeasesSurvive(String kind) {
+    start(TIMEOUT);
+    byte[] large = new byte[900_000];
+    ring.get(client.store().put("large", large), LIMIT);
+    Lease lease = ring.get(client.leases().acquire("held", Duration.ofSeconds(3), LIMIT), LIMIT);
+    ring.simulation()
+        .network()
+        .limit(10_000_000, message -> 100 + LaneOperations.payloadBytes(message));
+
+    IntStream.range(0, 100)
+        .forEach(any ->
+            call(i ->
+                switch (kind) {
+                  case "put" -> client.store().put("large", large);
+                  case "putAll" -> client.store().putAll(Map.of("large", large));
+                  case "get" -> client.store().get("large");
+                  case "getAll" -> client.store().getAll(List.of("large"));
+                  case "scan" -> client.store().scan(ScanOptions.prefix("large"));
+                  default -> client.topics().publish("large", new byte[400_000]);
+                }));
+    ring.run(TIMEOUT.multipliedBy(3));
+
+    assertThat(open()).isZero();
+    assertThat(failures().keySet()).isSubsetOf(Kind.OVERLOADED);
+    assertThat(failures().getOrDefault(Kind.OVERLOADED, 0L)).isLessThan(90);
+    assertThat(lease.isValid()).isTrue();
   }
 
   /** An overload settles within two timeouts, so the small size shortens those of costly lanes. */

@@ -1,5 +1,7 @@
 package io.kringle.store.runtime;
 
+import static io.kringle.node.spi.admission.CallWindows.weighing;
+
 import io.kringle.CommitResult;
 import io.kringle.DeletedPage;
 import io.kringle.KeyPage;
@@ -90,6 +92,11 @@ record LiveStore(
    */
   private static final Lane WRITES = Lane.of("write");
 
+  private static final Lane GETS = Lane.ofReads("get");
+  private static final Lane STALE_GETS = Lane.ofReads("get_stale");
+  private static final Lane BATCH_GETS = Lane.ofReads("get_all");
+  private static final Lane SCANS = Lane.ofReads("scan");
+
   @Override
   public KringleStore onLoop() {
     Handlers loop = handlers.onLoop();
@@ -134,7 +141,7 @@ record LiveStore(
   private KringleFuture<WriteOutcome> send(String operation, Write write) {
     return calls.ask(
         ApiOperation.of(operation, "", write.key()),
-        WRITES,
+        WRITES.carrying(CallSizes.of(write)),
         ApiFailures::of,
         (stack, done) -> values.apply(stack).put(stamped(write), done));
   }
@@ -146,7 +153,9 @@ record LiveStore(
         calls
             .<KeyValues.Entry>ask(
                 ApiOperation.of("get", "", key),
-                (stack, done) -> values.apply(stack).get(key, done))
+                GETS,
+                ApiFailures::of,
+                (stack, done) -> values.apply(stack).get(key, weighing(done, CallSizes::of)))
             .onLoop()
             .thenApply(KeyValues.Entry::toStoreEntry));
   }
@@ -158,7 +167,10 @@ record LiveStore(
         calls
             .<KeyValues.Entry>ask(
                 ApiOperation.of("get_stale", "", key),
-                (stack, done) -> StoreLayer.store(stack).getStale(key, done))
+                STALE_GETS,
+                ApiFailures::of,
+                (stack, done) ->
+                    StoreLayer.store(stack).getStale(key, weighing(done, CallSizes::of)))
             .onLoop()
             .thenApply(KeyValues.Entry::toStoreEntry));
   }
@@ -184,10 +196,14 @@ record LiveStore(
     Objects.requireNonNull(options, "the options are null");
     return CallQueue.harmless(
         calls.ask(
-            "scan",
+            ApiOperation.of("scan"),
+            SCANS,
+            ApiFailures::of,
             (stack, done) -> {
               Consumer<List<Arc>> scan =
-                  skipped -> StoreLayer.store(stack).scan(options, keysOnly, skipped, done);
+                  skipped ->
+                      StoreLayer.store(stack)
+                          .scan(options, keysOnly, skipped, weighing(done, CallSizes::of));
               if (options.partial()) {
                 stack.unavailableRanges(options.after().isPresent(), scan);
               } else {
@@ -262,7 +278,11 @@ record LiveStore(
     return CallQueue.harmless(
         calls
             .<List<Result<KeyValues.Entry>>>ask(
-                "get_all", (stack, done) -> values.apply(stack).getAll(asked, done))
+                ApiOperation.of("get_all"),
+                BATCH_GETS,
+                ApiFailures::of,
+                (stack, done) ->
+                    values.apply(stack).getAll(asked, weighing(done, CallSizes::ofEntries)))
             .onLoop()
             .thenApply(found ->
                 IntStream.range(0, asked.size())
@@ -288,7 +308,10 @@ record LiveStore(
       List<Write> asked = writes.stream().map(each -> stamped(write(each, take))).toList();
       return calls
           .<List<Result<WriteOutcome>>>ask(
-              "write_all", (stack, done) -> values.apply(stack).writeAll(asked, done))
+              ApiOperation.of("write_all"),
+              Lane.of("write_all").carrying(CallSizes.ofWrites(asked)),
+              ApiFailures::of,
+              (stack, done) -> values.apply(stack).writeAll(asked, done))
           .onLoop()
           .thenApply(outcomes ->
               IntStream.range(0, asked.size())
@@ -346,7 +369,11 @@ record LiveStore(
             (stack, done) ->
                 values
                     .apply(stack)
-                    .update(key, function.on(updates, calls, stack, done), options, done));
+                    .update(
+                        key,
+                        function.on(updates, calls, stack, done),
+                        options,
+                        weighing(done, updated -> CallSizes.of(updated.entry()))));
     return call.onLoop()
         .thenApply(
             updated -> new UpdateResult<>(updated.written(), updated.entry().toStoreEntry()));
@@ -382,7 +409,11 @@ record LiveStore(
         return calls.failed(ApiFailures.of(violation.get()));
       }
       KringleFuture<CommitResult> call =
-          calls.ask("commit", (stack, done) -> body.commit(values.apply(stack), done));
+          calls.ask(
+              ApiOperation.of("commit"),
+              Lane.of("commit").carrying(CallSizes.ofWrites(guarded)),
+              ApiFailures::of,
+              (stack, done) -> body.commit(values.apply(stack), done));
       return writes.isEmpty() ? CallQueue.harmless(call) : call;
     });
   }

@@ -159,7 +159,7 @@ record LiveTopics(
               Bytes stored = Envelope.seal(traced, payload);
               return calls.ask(
                   operation,
-                  lane,
+                  lane.carrying(stored.size()),
                   ApiFailures::of,
                   (stack, done) -> sender.send(stack, stored, done));
             });

@@ -15,8 +15,11 @@ import io.kringle.caches.messages.CacheMessage.Retention;
 import io.kringle.caches.messages.CacheMessage.Value;
 import io.kringle.caches.protocol.CachesLayer;
 import io.kringle.common.Bytes;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.admission.CallWindows;
+import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.observe.ApiOperation;
@@ -36,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link KringleCache}: validates arguments, converts values, and counts. */
 final class LiveCache<T> implements KringleCache<T> {
+  private static final Lane GETS = Lane.ofReads("cache_get");
 
   final LiveCaches caches;
   final CallQueue calls;
@@ -145,12 +149,23 @@ final class LiveCache<T> implements KringleCache<T> {
     return read(key, (value, version) -> value);
   }
 
+  private static long size(CacheMessage.Lookup lookup) {
+    return lookup.value().map(found -> found.bytes().size()).orElse(0);
+  }
+
   private <R> KringleFuture<R> read(CacheKey key, BiFunction<Optional<T>, Long, R> toResult) {
     NearValues<T>.Refresh refresh = near == null ? null : near.refresh(key.key());
     CacheMessage.Get get = new CacheMessage.Get(key, refresh == null ? 0 : refresh.knownStamp());
     return CallQueue.harmless(
         decoded(
-            ask("cache_get", get),
+            calls.<CacheMessage.Lookup>ask(
+                ApiOperation.of("cache_get", name, key.key()),
+                GETS,
+                ApiFailures::of,
+                (stack, done) ->
+                    stack
+                        .layer(CachesLayer.class)
+                        .call(get, CallWindows.weighing(done, LiveCache::size))),
             lookup -> {
               Optional<Value> found = lookup.value();
               Optional<T> value =
@@ -247,6 +262,8 @@ final class LiveCache<T> implements KringleCache<T> {
           return calls
               .<CacheMessage.Written>ask(
                   ApiOperation.of("cache_put", name, text),
+                  Lane.of("cache_put").carrying(size),
+                  ApiFailures::of,
                   (stack, done) -> stack.layer(CachesLayer.class).put(put, done))
               .onLoop()
               .whenComplete((written, failure) -> {

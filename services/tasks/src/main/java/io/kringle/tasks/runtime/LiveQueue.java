@@ -77,6 +77,7 @@ record LiveQueue<T>(
       Bytes body = write(task, Objects.requireNonNull(options, "the options are null"));
       return send(
           options.headers(),
+          body.size(),
           headers -> {
             Bytes stored = Envelope.seal(headers, body);
             return (tasks, done) -> tasks.enqueue(name, stored, options, done);
@@ -91,6 +92,7 @@ record LiveQueue<T>(
   KringleFuture<EnqueuedTask> enqueue(OutboxPosition position, Bytes body, Headers given) {
     return send(
         given,
+        body.size(),
         headers -> {
           Bytes stored = Envelope.seal(headers, body);
           return (tasks, done) -> tasks.enqueue(name, position, stored, done);
@@ -130,6 +132,7 @@ record LiveQueue<T>(
             .orElse(Headers.NONE);
     return send(
         relayed,
+        encoded.stream().mapToLong(each -> each.task().size()).sum(),
         traced -> {
           Map<String, String> context = traced.equals(relayed) ? Map.of() : traced.asMap();
           List<TaskRequest<Bytes>> stored =
@@ -146,11 +149,16 @@ record LiveQueue<T>(
 
   /** Enqueues within a span; {@code prepare} receives the headers with its context. */
   private <R> KringleFuture<R> send(
-      Headers headers, Function<Headers, BiConsumer<Tasks, Consumer<Result<R>>>> prepare) {
+      Headers headers,
+      long bytes,
+      Function<Headers, BiConsumer<Tasks, Consumer<Result<R>>>> prepare) {
     ApiOperation operation = ApiOperation.send("enqueue", name);
     return calls
         .tracing()
-        .send(operation, headers, traced -> ask(operation, ENQUEUES, prepare.apply(traced)));
+        .send(
+            operation,
+            headers,
+            traced -> ask(operation, ENQUEUES.carrying(bytes), prepare.apply(traced)));
   }
 
   private static EnqueuedTask valueOf(Result<EnqueuedTask> result) {

@@ -15,13 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Limits how many API calls a node has in flight, and queues the rest, to prevent overload. Each
- * kind of operation has a window of calls in progress ({@link WindowSize}, {@link
- * CongestionLimit}), and a queue for the others ({@link Backlog}). So the queues in connections and
- * on leaders stay short, which the renewals of leases share, and a call that is rejected or
+ * kind of operation has a window of calls in progress ({@link WindowSize}, {@link CongestionLimit},
+ * {@link WindowBytes}), and a queue for the others ({@link Backlog}). So the queues in connections
+ * and on leaders stay short, which the renewals of leases share, and a call that is rejected or
  * cancelled has cost the ring nothing. Used in steps of the node.
  *
  * <p>Invariants: each call either begins or is rejected, once. The calls of a window begin in the
@@ -71,7 +72,8 @@ public final class CallWindows {
     }
     long within = (lane.timeout() == null ? defaultTimeout : lane.timeout()).toNanos();
     window.enter(
-        new WaitingCall<>(lane.subject(), scheduler.now(), within, isCancelled, operation, done));
+        new WaitingCall<>(
+            lane.subject(), lane.bytes(), scheduler.now(), within, isCancelled, operation, done));
   }
 
   /**
@@ -94,8 +96,20 @@ public final class CallWindows {
     }
   }
 
+  /** Returns the callback of a read, extended to tell its window how large the response is. */
+  public static <T> Consumer<Result<T>> weighing(
+      Consumer<Result<T>> done, ToLongFunction<T> bytes) {
+    return result -> {
+      if (done instanceof Window.Place<?> place && result instanceof Result.Ok<T> ok) {
+        place.received(bytes.applyAsLong(ok.value()));
+      }
+      done.accept(result);
+    };
+  }
+
   private record WaitingCall<T>(
       @Nullable Object subject,
+      long bytes,
       long since,
       long within,
       BooleanSupplier isCancelled,
@@ -115,6 +129,7 @@ public final class CallWindows {
     private final Map<Object, Subject> subjects = new HashMap<>();
     private final Alarm advance = new Alarm(scheduler, this::advance);
     private final Alarm sweep = new Alarm(scheduler, this::sweep);
+    private final WindowBytes bytes = new WindowBytes(scheduler, this::advanceIfWaiting);
     private final Failure overloaded;
     private final Failure cancelled;
 
@@ -142,8 +157,16 @@ public final class CallWindows {
       return size.running() == 0 && line.isEmpty() && subjects.isEmpty();
     }
 
-    private boolean isFull() {
-      return size.isFull() || (congestion != null && congestion.isReached(size.running()));
+    private boolean hasRoomFor(WaitingCall<?> call) {
+      return !size.isFull()
+          && (congestion == null || !congestion.isReached(size.running()))
+          && bytes.fits(call.bytes());
+    }
+
+    private void advanceIfWaiting() {
+      if (!line.isEmpty()) {
+        advance.within(Duration.ZERO);
+      }
     }
 
     void enter(WaitingCall<?> call) {
@@ -151,7 +174,7 @@ public final class CallWindows {
         congestion.expire(scheduler.now());
       }
       Subject subject = subjects.get(call.subject());
-      if ((line.isEmpty() && !isFull()) || (subject != null && subject.waiting == 0)) {
+      if ((line.isEmpty() && hasRoomFor(call)) || (subject != null && subject.waiting == 0)) {
         begin(call);
       } else if (backlog.isTooLong(line.size() + 1, size.running(), call.within())) {
         call.done().accept(Result.failed(overloaded));
@@ -190,6 +213,7 @@ public final class CallWindows {
       /** The time for which the call has had a place. */
       private long held;
 
+      private final WindowBytes.@Nullable Claim claim;
       private Timer leaving = Timer.NONE;
       private boolean hasLeft;
       private long resumedAt = scheduler.now();
@@ -197,6 +221,11 @@ public final class CallWindows {
       Place(WaitingCall<T> call) {
         this.call = call;
         start = count(call, 0, 1) > 1 ? null : size.begin(resumedAt);
+        claim = bytes.take(call.bytes());
+      }
+
+      void received(long responseBytes) {
+        bytes.received(responseBytes);
       }
 
       void resume() {
@@ -232,6 +261,9 @@ public final class CallWindows {
         count(call, 0, -1);
         leaving.cancel();
         hasLeft = false;
+        if (claim != null) {
+          claim.release();
+        }
         leave(result.isOk());
         if (result.isOk() && held > 0) {
           // Capped, because calls that have outlasted an election say nothing about the next.
@@ -262,7 +294,7 @@ public final class CallWindows {
     private void advance() {
       boolean isCongested = congestion != null && congestion.isInForce();
       size.adjust(!line.isEmpty() && !isCongested, scheduler.now());
-      while (!line.isEmpty() && !isFull()) {
+      while (!line.isEmpty() && hasRoomFor(line.element())) {
         WaitingCall<?> call = line.remove();
         Failure obstacle = obstacle(call);
         count(call, -1, 0);
