@@ -43,6 +43,7 @@ class Pod:
         self.sandbox = containers.Sandbox(kubelet.work / 'sandboxes' / self.address, self.address, self.name, search)
         self.log = kubelet.work / f'{self.namespace}.{self.name}.log'
         self.is_ready = False
+        self.stays_unready = False
         self.deleted = threading.Event()
         self.process = None
         self.restarts = 0
@@ -151,7 +152,7 @@ class Pod:
                 failures[kind] = 0 if self.probe(probe) else failures.get(kind, 0) + 1
                 has_failed = failures[kind] >= probe['failureThreshold'] * self.kubelet.slowdown
                 if kind == 'readinessProbe':
-                    if has_failed if self.is_ready else not failures[kind]:
+                    if has_failed if self.is_ready else not (failures[kind] or self.stays_unready):
                         self.set_ready(not self.is_ready)
                 elif has_failed:
                     self.kubelet.note_incident(self, f'failed its {kind}')

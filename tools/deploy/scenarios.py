@@ -2,6 +2,7 @@
 import json
 import os
 import shlex
+import threading
 import time
 from pathlib import Path
 
@@ -124,9 +125,22 @@ class Fleet:
         lab.remove('default')
 
     def update(self):
-        report('updating the servers')
+        report('updating the servers, of which the first is not ready')
         old = self.lab.pods('default')
+        [first] = [pod for pod in old if pod.name == 'kringle-0']
+        first.stays_unready = True
+        first.set_ready(False)
+        counts = []
+        is_over = threading.Event()
+
+        def count_ready():
+            while not is_over.wait(0.1):
+                counts.append(sum(pod.is_ready and not pod.deleted.is_set() for pod in self.lab.pods('default')))
+
+        threading.Thread(target=count_ready, daemon=True).start()
         self.guide.follow('Update')
+        is_over.set()
+        check_equal(min(counts), 2, 'the lowest number of ready servers during the update')
         self.verify(3, replacing=old)
         report('updating the clients')
         old = self.lab.pods('shop')

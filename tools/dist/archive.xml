@@ -139,8 +139,8 @@
     </zip>
 
     <tar destfile="${target}/${name}.tar.gz" compression="gzip" longfile="posix">
-      <tarfileset dir="${home}" prefix="${name}" excludes="bin/*"/>
-      <tarfileset dir="${home}" prefix="${name}" includes="bin/*" filemode="755"/>
+      <tarfileset dir="${home}" prefix="${name}" excludes="bin/*,deploy/roll"/>
+      <tarfileset dir="${home}" prefix="${name}" includes="bin/*,deploy/roll" filemode="755"/>
     </tar>
   </target>
 </project>

@@ -12,8 +12,10 @@ metadata:
 spec:
   serviceName: {{ $name }}-peers
   replicas: {{ $replicas }}
-  # No node is ready before the others have started. Updates still replace one pod at a time.
+  # No node is ready before the others have started.
   podManagementPolicy: Parallel
+  # With that policy, a rolling update would delete a pod while another is down. deploy/roll replaces them instead.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
   minReadySeconds: 10
   selector:
     matchLabels: {{ include "kringle.labels" . }}
