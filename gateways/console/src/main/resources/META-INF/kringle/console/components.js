@@ -101,13 +101,16 @@ export const Choice = ({ label, options, value, onChange }) => html`
       <button type="button" aria-pressed=${String(option === value)} onClick=${() => onChange(option)}>${text}</button>`)}
   </div>`;
 
-/** A button that runs a change, and then shows the text `done`. With {title, text} in `ask`, it asks first. */
+/**
+ * A button that runs a change, and then shows the text `done`. With {title, text} in `ask`, it asks first. `ask` may be a
+ * function that loads them, so that the question states what is there now.
+ */
 export function Action({ label, run, done, ask, kind = ask ? 'danger' : '' }) {
   const [isBusy, setBusy] = useState(false);
   async function click() {
-    if (isBusy || (ask && !(await confirm({ label, ...ask })))) return;
+    if (isBusy) return;
     setBusy(true);
-    await perform(run, done);
+    if (!ask || await confirm(label, ask)) await perform(run, done);
     setBusy(false);
   }
   return html`<button type="button" class=${kind} aria-busy=${String(isBusy)} onClick=${click}>${label}</button>`;

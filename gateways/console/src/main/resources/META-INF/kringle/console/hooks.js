@@ -81,5 +81,13 @@ export async function perform(run, done) {
   }
 }
 
-/** Asks the user to confirm a destructive action. */
-export const confirm = (details) => new Promise((resolve) => question.set({ ...details, resolve }));
+/** Asks the user to confirm a destructive action. If its scope cannot be loaded, the answer is no. */
+export async function confirm(label, ask) {
+  try {
+    const details = typeof ask === 'function' ? await ask() : ask;
+    return await new Promise((resolve) => question.set({ label, ...details, resolve }));
+  } catch (error) {
+    toast.set({ text: error.message, tone: 'bad' });
+    return false;
+  }
+}

@@ -9,6 +9,8 @@ const THEME = 'kringle.theme';
 const THEME_ICON = 'M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zv18M12 8h7M12 12h9M12 16h7';
 const SIGN_OUT_ICON = 'M10 4H5v16h5M15 8l4 4-4 4M19 12H9';
 const TOAST_MILLIS = 5000;
+const GATEWAYS_MILLIS = 60_000;
+const MAX_OFFERED = 5;
 
 /** A page that cannot be loaded shows its error, and does not affect the others. */
 async function loadPages() {
@@ -164,17 +166,26 @@ function Frame({ caller, pages }) {
     </div>`;
 }
 
+/** Links to the same page on the other nodes, as they were last known. */
+function OtherNodes({ urls = [] }) {
+  const others = urls.filter((url) => /^https?:/.test(url) && url !== location.origin).slice(0, MAX_OFFERED);
+  return others.length > 0 && html`
+    <span> Or open ${others.map((url, index) => html`${index > 0 && ', '}<a href=${`${url}/${location.hash}`}>${url}</a>`)}.</span>`;
+}
+
 function Console() {
   const { caller, signedOut, reason } = session.use();
   const isReachable = reachable.use();
   const pages = useLoad(loadPages, [], 0);
   const { error, reload } = useLoad(async () => signedOut || refreshSession(), [signedOut], 2000);
+  const gateways = useLoad(async () => caller && get('/v1/gateways'), [caller], GATEWAYS_MILLIS);
   if (signedOut) return html`<${SignIn} reason=${reason} />`;
   return html`
     <div class=${isReachable ? '' : 'offline'}>
       ${!isReachable && html`
         <div class="banner" role="alert">
           <strong>The node at ${location.host} is unreachable.</strong> What you see may be out of date. Reconnecting…
+          <${OtherNodes} urls=${gateways.data?.urls} />
         </div>`}
       <${Loaded} from=${caller ? pages : { error, reload }}>${(all) => html`<${Frame} caller=${caller} pages=${all} />`}<//>
       <${Confirmation} />

@@ -18,10 +18,12 @@ final class CallSizes {
     return entry.value().isPresent() ? entry.value().get().size() : 0;
   }
 
+  /** Each arc answers with as much as the page then keeps, and a ring has at least three. */
   static long of(StorePage page) {
-    return page.entries().stream()
-        .mapToLong(entry -> entry.value().map(value -> value.length).orElse(0))
-        .sum();
+    return 3
+        * page.entries().stream()
+            .mapToLong(entry -> entry.value().map(value -> value.length).orElse(0))
+            .sum();
   }
 
   static long ofWrites(List<Write> writes) {

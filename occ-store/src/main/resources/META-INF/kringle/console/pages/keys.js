@@ -136,8 +136,7 @@ async function deleteAll(prefix) {
   return total;
 }
 
-function Search({ initial, onSubmit }) {
-  const [prefix, setPrefix] = useState(initial.prefix);
+function Search({ initial, prefix, setPrefix, onSubmit }) {
   const [from, setFrom] = useState(initial.from);
   return html`
     <${Form} kind="lookup" onSubmit=${() => onSubmit({ prefix, from })}>
@@ -149,6 +148,10 @@ function Search({ initial, onSubmit }) {
 
 function KeysPage({ parameters: { prefix = session.get().caller.keys[0], from = '', key, create } }) {
   const range = { prefix, from };
+  const [edit, setEdit] = useState({});
+  // Actions apply to the prefix in the field, which is what the user sees, even before it is browsed.
+  const typed = edit.of === prefix ? edit.text : prefix;
+  useEffect(() => setEdit((old) => (old.of === prefix ? old : {})), [prefix]);
   const paging = usePaging([prefix, from]);
   const loaded = useLoad(() => list(prefix, from, paging.after), [prefix, from, paging.after], 0);
   const columns = [
@@ -162,18 +165,24 @@ function KeysPage({ parameters: { prefix = session.get().caller.keys[0], from = 
     go('keys', { ...range, key: name });
   }
   const search = (next) => (next.prefix === prefix && next.from === from ? loaded.reload() : go('keys', next));
-  const count = () => request('GET', '/v1/kv:count', { query: { prefix }, timeout: COUNT_TIMEOUT_MILLIS });
+  const count = () => request('GET', '/v1/kv:count', { query: { prefix: typed }, timeout: COUNT_TIMEOUT_MILLIS });
+  async function askToDelete() {
+    search({ prefix: typed, from: '' });
+    const records = format.plural((await count()).count, 'record');
+    return { title: `Delete ${records}?`, text: `Every record whose key begins with "${typed}" will be lost.` };
+  }
   return html`
     <${Heading} title="Keys" about="The records of the store, in key order.">
-      <${Action} label="Count" run=${count} done=${(keys) => `Keys${prefix && ` that begin with ${prefix}`}: ${format.count(keys.count)}`} />
-      ${prefix && can('write', { key: prefix }) && html`
-        <${Action} label="Delete by prefix" run=${() => deleteAll(prefix).finally(loaded.reload)}
-          done=${(total) => `Records deleted: ${format.count(total)}`}
-          ask=${{ title: 'Delete these records?', text: `All records whose keys begin with ${prefix} will be lost, whatever the start key.` }} />`}
+      <${Action} label="Count" run=${count} done=${(keys) => `Keys${typed && ` that begin with ${typed}`}: ${format.count(keys.count)}`} />
+      ${typed && can('write', { key: typed }) && html`
+        <${Action} label="Delete by prefix" run=${() => deleteAll(typed).finally(loaded.reload)}
+          done=${(total) => `Records deleted: ${format.count(total)}`} ask=${askToDelete} />`}
       ${can('write') && html`<button class="primary" onClick=${() => go('keys', { ...range, create: 1 })}>New record</button>`}
     <//>
     <div class="split">
-      <${Card} title="Records" actions=${html`<${Search} key=${JSON.stringify(range)} initial=${range} onSubmit=${search} />`}>
+      <${Card} title="Records" actions=${html`
+        <${Search} key=${JSON.stringify(range)} initial=${range} onSubmit=${search}
+          prefix=${typed} setPrefix=${(text) => setEdit({ of: prefix, text })} />`}>
         <${Loaded} from=${loaded}>${({ rows, next }) => html`
           <${Table} columns=${columns} rows=${rows} id=${(row) => row.key} selected=${key}>
             <${Empty} title=${next ? 'No records on this page' : 'No records'}>

@@ -213,11 +213,14 @@ function Topic({ topic, group }) {
     await request('DELETE', path`/v1/topics/${topic}`);
     go('topics');
   }
+  async function askToRemove() {
+    const messages = format.plural(retained(await describe(topic)), 'message');
+    return { title: `Delete ${topic}?`, text: `Its ${messages}, including the backlog, and the offsets of its consumers will be lost.` };
+  }
   return html`
     <${Heading} title=${topic} parent=${{ title: 'Topics', href: link('topics') }}>
       ${can('admin', scope) && html`
-        <${Action} label="Delete topic" run=${remove} done="The topic is deleted."
-          ask=${{ title: `Delete ${topic}?`, text: 'Its messages, including the backlog, and the offsets of its consumers will be lost.' }} />`}
+        <${Action} label="Delete topic" run=${remove} done="The topic is deleted." ask=${askToRemove} />`}
     <//>
     ${!mayRead && html`<${Notice}>This token may not read the messages of this topic.<//>`}
     <${Loaded} from=${loaded}>${(status) => status && html`

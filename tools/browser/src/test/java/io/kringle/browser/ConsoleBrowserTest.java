@@ -176,6 +176,23 @@ final class ConsoleBrowserTest extends ConsoleFixture {
   }
 
   @Test
+  void deleteByPrefixCountsAndDeletesWhatIsTypedThoughNotBrowsed() {
+    List.of("bill/1", "bill/12", "bill/120", "bill/2")
+        .forEach(key -> node.store().put(key, "v").await());
+    signIn(admin, "keys?prefix=bill/");
+    page.getByLabel("Key prefix").fill("bill/12");
+
+    button("Delete by prefix").click();
+    assertThat(page.locator("dialog")).containsText("Delete 2 records?");
+    assertThat(page.locator("dialog")).containsText("\"bill/12\"");
+    page.locator("dialog").getByText("Delete by prefix").click();
+
+    assertThat(page.getByText("Records deleted: 2")).isVisible();
+    assertThat(page.getByText("No further key begins with bill/12.")).isVisible();
+    assertThat(node.store().count("bill/").await()).isEqualTo(2);
+  }
+
+  @Test
   void aCacheShowsItsHitRateAndIsCleared() {
     KringleCache<String> cache = node.caches().cache(MARKUP, String.class);
     cache.put("a", "v").await();

@@ -64,6 +64,25 @@ final class RingPageBrowserTest extends ConsoleFixture {
   }
 
   @Test
+  void pageOfAStoppedNodeGivesNoAdviceAndOffersAnother() {
+    try (Kringle first = Kringle.builder().http("127.0.0.1:0").startAndWait()) {
+      try (Kringle second =
+          Kringle.builder().http("127.0.0.1:0").seeds(first.endpoint()).startAndWait()) {
+        page.waitForResponse(
+                "**/v1/gateways",
+                () -> page.navigate("http://" + second.httpEndpoint().orElseThrow()))
+            .finished();
+        assertThat(page.getByLabel("Health")).containsText(Pattern.compile("take.* away"));
+      }
+
+      assertThat(page.getByLabel("Health")).containsText("This page is out of date");
+      assertThat(page.getByLabel("Health")).not().containsText("away");
+      page.locator(".banner a").click();
+      assertThat(page).hasURL(Pattern.compile(first.httpEndpoint().orElseThrow()));
+    }
+  }
+
+  @Test
   void clientConsoleDoesNotShowMemberAsItself() {
     try (Kringle member = Kringle.builder().name("oslo").http("127.0.0.1:0").startAndWait();
         Kringle client =

@@ -14,6 +14,8 @@ const FIRST_ACTIONS = 10;
 const MAX_ROWS = 50;
 const MAX_COUNTED_RECORDS = 20_000;
 const COUNT_MILLIS = 10_000;
+/** Longer than a listing that waits for a dead node. */
+const MAX_AGE_MILLIS = 7000;
 const TYPING_PAUSE_MILLIS = 150;
 const VERDICTS = {
   ok: ['ok', 'Healthy', 'Any one node can be taken away.'],
@@ -21,6 +23,7 @@ const VERDICTS = {
   unavailable: ['bad', 'Unavailable', 'Some keys cannot be served. Do not take a node away.'],
 };
 const NEEDS_ACTION = ['warn', 'Needs action', 'Any one node can be taken away, but the following will not go away by itself.'];
+const STALE = ['warn', 'Unknown', 'This page is out of date. Do not act on it.'];
 const STATE_TONES = { up: 'ok', joining: 'info', leaving: 'warn', stopped: 'warn', unreachable: 'bad' };
 
 /** A node keeps its colour for as long as the console is open. */
@@ -76,14 +79,15 @@ function findings({ status, problems, risks, actions, warnings }) {
 
 const NodeName = ({ node }) => html`<span class="node-name"><i class="dot ${node.hue}" />${node.name}</span>`;
 
-function Health({ ring }) {
+function Health({ ring, isStale }) {
   const [isExpanded, setExpanded] = useState(false);
   const { status, actions } = ring.health;
-  const { all, first } = findings(ring.health);
+  const { all, first } = isStale ? { all: [], first: [] } : findings(ring.health);
   const more = first.length ? `all ${all.length}` : format.plural(all.length, 'warning');
   const names = new Map(ring.nodes.map((node) => [format.shortId(node.id), node.name]));
   const withNames = (text) => text.replace(/\b[0-9a-f]{8}\b/g, (id) => names.get(id) ?? id);
-  const [tone, verdict, advice] = status === 'ok' && actions.length ? NEEDS_ACTION : VERDICTS[status];
+  const current = status === 'ok' && actions.length ? NEEDS_ACTION : VERDICTS[status];
+  const [tone, verdict, advice] = isStale ? STALE : current;
   return html`
     <${Card} title="Health" actions=${html`
       ${all.length > first.length && html`
@@ -196,6 +200,16 @@ function Contents({ arcs }) {
   return data && !error ? `${format.plural(data.count, 'key')} in ${all}` : all;
 }
 
+/** Whether the data has changed lately. A node that hangs causes no error for a while, and a hidden tab loads nothing. */
+function useFreshness(data, millis) {
+  const [expired, setExpired] = useState();
+  useEffect(() => {
+    const timer = setTimeout(() => setExpired(data), millis);
+    return () => clearTimeout(timer);
+  }, [data]);
+  return expired !== data;
+}
+
 function RingPage() {
   const [size, setSize] = useState(0);
   // Listing the ring sends a request to every node, so a large ring is listed less often.
@@ -204,13 +218,14 @@ function RingPage() {
     setSize(ring.nodes.length);
     return ring;
   }, [], Math.max(750, 20 * size));
+  const isFresh = useFreshness(loaded.data, MAX_AGE_MILLIS + 20 * size);
   return html`
     <${Heading} title="Ring" about=${loaded.data && html`<${Contents} arcs=${loaded.data.arcs} />`} />
     <${Loaded} from=${loaded}>${(ring) => html`
       <div class="split ring-page">
         <${Picture} ring=${ring} />
         <div class="stack">
-          <${Health} ring=${ring} />
+          <${Health} ring=${ring} isStale=${Boolean(loaded.error) || !isFresh} />
           <${Nodes} ring=${ring} />
           ${ring.transfers.length > 0 && html`<${Transfers} transfers=${ring.transfers} />`}
           <${Traffic} />

@@ -64,7 +64,7 @@ function BlobPage({ blob }) {
     <${Heading} title=${shown ? label(shown) : blob} parent=${{ title: 'Blobs', href: link('blobs') }}>
       ${shown && can('write', { ring: true }) && html`
         <${Action} label="Delete" run=${remove} done="The blob is deleted."
-          ask=${{ title: 'Delete this blob?', text: 'Its names and all its copies are removed, even pinned ones.' }} />`}
+          ask=${{ title: `Delete ${label(shown)}?`, text: `${['All its copies, even pinned ones, will be lost', ...shown.names].join(', and the name ')}.` }} />`}
     <//>
     <${Loaded} from=${loaded}>${(status) => html`<${Copies} ...${status} />`}<//>`;
 }

@@ -10,11 +10,11 @@ const CLEAR_TIMEOUT_MILLIS = 600_000;
 
 const hitRate = (hits, misses) => (hits + misses > 0 ? `${(100 * hits / (hits + misses)).toFixed(1)}%` : '–');
 
-function Clear({ name }) {
+function Clear({ name, entries }) {
   const clear = () => request('DELETE', path`/v1/caches/${name}`, { query: { all: true }, timeout: CLEAR_TIMEOUT_MILLIS });
   return can('write', { name }) && html`
     <${Action} label="Clear" run=${clear} done=${({ removed }) => `Entries removed: ${format.count(removed)}`}
-      ask=${{ title: `Clear ${name}?`, text: 'All its entries will be removed, and applications will have to load them again.' }} />`;
+      ask=${{ title: `Clear ${name}?`, text: `Its entries (${format.count(entries)}) will be removed, and applications will have to load them again.` }} />`;
 }
 
 const COLUMNS = [
@@ -25,7 +25,7 @@ const COLUMNS = [
   { title: 'Reads', kind: 'number optional', cell: (cache) => format.count(cache.hits + cache.misses) },
   { title: 'Hit rate', kind: 'number', cell: (cache) => hitRate(cache.hits, cache.misses) },
   { title: 'Evictions', kind: 'number optional', cell: (cache) => format.count(cache.evictions) },
-  { kind: 'buttons', cell: (cache) => html`<${Clear} name=${cache.name} />` },
+  { kind: 'buttons', cell: (cache) => html`<${Clear} name=${cache.name} entries=${cache.entries} />` },
 ];
 
 function Totals({ caches }) {

@@ -34,7 +34,7 @@ function Saga({ name, id, close }) {
               <${Action} label="Retry compensation" kind="primary" run=${() => request('POST', `${url()}/retry`)}
                 done="The compensation will run again." />
               <${Action} label="Skip compensation" run=${() => request('POST', `${url()}/skip`)} done="The compensation is skipped."
-                ask=${{ title: 'Skip this compensation?', text: 'The effect of the step will remain, unless you undo it by hand.' }} />
+                ask=${{ title: `Skip the stuck compensation of ${id}?`, text: 'The effect of the step will remain, unless you undo it by hand.' }} />
             </div>`}
           <h3>Steps</h3>
           <ol class="steps">

@@ -67,17 +67,19 @@ function Task({ queue, id, close }) {
     <//>`;
 }
 
+const countTasks = async (queue, state) => format.plural((await get(path`/v1/queues/${queue}`))[state], `${state} task`);
+
 function TaskActions({ queue, task }) {
   const url = (kind) => path`/v1/queues/${queue}/${kind}/${task.id}`;
   if (task.state === 'dead') {
     return html`
       <${Action} label="Retry" run=${() => request('POST', `${url('tasks')}/retry`)} done="The task will run again." />
       <${Action} label="Remove" run=${() => request('DELETE', url('dead'))} done="The task is removed."
-        ask=${{ title: 'Remove this dead task?', text: 'It can no longer be retried.' }} />`;
+        ask=${{ title: `Remove the dead task ${task.id}?`, text: 'It can no longer be retried.' }} />`;
   }
   return ['waiting', 'running'].includes(task.state) && html`
     <${Action} label="Cancel task" run=${() => request('DELETE', url('tasks'))} done="The task is cancelled."
-      ask=${{ title: 'Cancel this task?', text: 'It will not be attempted again.' }} />`;
+      ask=${{ title: `Cancel the task ${task.id}?`, text: 'It will not be attempted again.' }} />`;
 }
 
 function Tasks({ queue, kind, selected }) {
@@ -100,7 +102,7 @@ function Tasks({ queue, kind, selected }) {
     ${mayChange && kind === 'dead' && loaded.data?.tasks.length > 0 && html`
       <${Action} label="Retry all" kind="" run=${() => request('POST', path`/v1/queues/${queue}/dead:retry`)}
         done=${({ retried }) => `${format.plural(retried, 'task')} will run again.`}
-        ask=${{ title: 'Retry all dead tasks?', text: `Every dead task of ${queue} will run again.` }} />`}
+        ask=${async () => ({ title: `Retry ${await countTasks(queue, 'dead')}?`, text: `Every dead task of ${queue} will run again.` })} />`}
     <${Choice} label="Kind of tasks" options=${KINDS} value=${kind} onChange=${(next) => go('queues', { queue, kind: next })} />`;
   return html`
     <${Card} title="Tasks" actions=${actions}>
@@ -127,7 +129,7 @@ function Queue({ queue, kind = 'open', task }) {
           run=${() => request(status.paused ? 'DELETE' : 'PUT', path`/v1/queues/${queue}/pause`)} />
         <${Action} label="Purge" run=${() => request('POST', path`/v1/queues/${queue}/purge`)}
           done=${({ removed }) => `Removed ${format.plural(removed, 'task')}.`}
-          ask=${{ title: `Purge ${queue}?`, text: 'All waiting tasks will be removed, and will never run.' }} />`}
+          ask=${async () => ({ title: `Purge ${queue}?`, text: `Its ${await countTasks(queue, 'waiting')} will be removed, and will never run.` })} />`}
     <//>
     <${Loaded} from=${loaded}>${() => html`
       <${Figures} items=${[
