@@ -1,6 +1,6 @@
 """Servers with the chart's memory limit, on what looks like a large host, get more large values than they can take.
 
-The kernel must kill none of them, the excess must be refused as an overload, and a client with small calls must not notice.
+The kernel must kill none of them, the excess must be refused as an overload, and no small call may fail.
 """
 import collections
 import json
@@ -27,7 +27,10 @@ LARGE_HOST = {'MALLOC_ARENA_MAX': '512', 'KRINGLE_JAVA_OPTS': '-XX:ActiveProcess
 def limit_memory(ring: Servers, node: Server) -> None:
     """Puts a node into a new cgroup below that of this process, so the limits of that one still apply."""
     own = dict(line.split(':', 2)[1:] for line in Path('/proc/self/cgroup').read_text().splitlines())
-    parent, file = (f'memory{own["memory"]}', 'memory.limit_in_bytes') if 'memory' in own else (f'.{own[""]}', 'memory.max')
+    if 'memory' in own:
+        parent, file = f'memory{own["memory"]}', 'memory.limit_in_bytes'
+    else:
+        parent, file = f'.{own[""]}', 'memory.max'
     group = Path('/sys/fs/cgroup', parent, f'kringle-{os.getpid()}-{node.name}')
     try:
         group.mkdir()
@@ -84,7 +87,8 @@ def upload(ring: Servers) -> collections.Counter[str]:
 
 
 def peak_mib(node: Server) -> int:
-    return int(re.findall(r'VmHWM:\s*(\d+)', Path(f'/proc/{node.process.pid}/status').read_text())[0]) >> 10
+    status = Path(f'/proc/{node.process.pid}/status').read_text() if node.process else ''
+    return int(re.findall(r'VmHWM:\s*(\d+)', status)[0]) >> 10
 
 
 def run(ring: Servers) -> None:
@@ -108,7 +112,8 @@ def run(ring: Servers) -> None:
     for name, load in loads.items():
         bystander.begin('stand-by')
         large, small = load(), bystander.outcomes()
-        check(all(node.process.poll() is None for node in ring.nodes), f'a server was killed during the {name}')
+        check(all(node.process and node.process.poll() is None for node in ring.nodes),
+              f'a server was killed during the {name}')
         report(f'{name}: {dict(large)}; small calls: {dict(small)}; up to {max(map(peak_mib, ring.nodes))} MiB')
         if not large['ok'] or set(large) - {'ok', 'OVERLOADED'} or set(small) != {'ok'}:
             faults.append(name)

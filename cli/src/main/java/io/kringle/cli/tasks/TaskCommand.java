@@ -155,8 +155,8 @@ public final class TaskCommand {
         names = "--unique",
         paramLabel = "KEY",
         description =
-            "Unique key of the task: it is not added if the queue already has a task with this"
-                + " key, and fails if that task has another body.")
+            "Unique key of the task: it is not added if a task with this key and lane is waiting,"
+                + " running or done, and fails if that task has another body.")
     private Optional<String> unique = Optional.empty();
 
     @Override

@@ -36,9 +36,8 @@ public final class TopicCommands {
               names = "--idempotency-key",
               paramLabel = "KEY",
               description =
-                  "An ASCII idempotency key. A later message with the same key is dropped, as long"
-                      + " as the first is still retained and is among the topic's last 1024"
-                      + " messages.")
+                  "An ASCII idempotency key. For at least two minutes, a repeat with this key is"
+                      + " not stored again, and another message with it fails.")
           Optional<String> key) {
     node.print(
         headers

@@ -23,6 +23,9 @@ import java.util.Optional;
  * never overtakes the next request.
  */
 final class EnqueueBatcher {
+  private static final String KEY_REUSED =
+      "a task with this unique key or idempotency key has another body: " + RequestKey.REUSED;
+
   /** The maximum size of the tasks in one request, unless a single task is larger. */
   private static final int MAX_BYTES = 256 * 1024;
 
@@ -141,7 +144,7 @@ final class EnqueueBatcher {
     if (reply instanceof TaskMessage.Enqueued enqueued && enqueued.tasks().size() == count) {
       TaskMessage.Accepted task = enqueued.tasks().get(index);
       if (task.equals(TaskMessage.Accepted.KEY_USED)) {
-        return Result.failed(Failure.Kind.INVALID, RequestKey.REUSED);
+        return Result.failed(Failure.Kind.INVALID, KEY_REUSED);
       }
       return task.equals(TaskMessage.Accepted.STALE)
           ? Result.failed(Failure.Kind.UNAVAILABLE, "a later version of the outbox is being sent")
