@@ -42,7 +42,7 @@ final class SyncedWritesTest {
           entry("NumberFile", "writes a lower bound or an estimate, which may be lost"),
           entry("RocksFault", "notes corruption, which the next read would find again"),
           entry("NativeLibrary", "unpacks a library for a moment"),
-          entry("DataDirectory", "creates a lock file"),
+          entry("LockFiles", "creates a lock file"),
           entry("RingKeyFile", "opens a lock file"),
           entry("RingDirectory", "creates a temporary directory, which SyncedFiles renames"),
           entry("FileFailures", "writes to /dev/full"),
