@@ -109,7 +109,7 @@ public final class TokenCommand {
               description = "Keep the tokens that it has created, as in a rotation.")
           boolean keepsCreated) {
     // URLs end up in the logs of proxies, so the secret is not sent.
-    String id = token.replaceFirst("(?s)^\s*kringle_([^_]+)_.*", "$1");
+    String id = token.replaceFirst("(?s)^\\s*kringle_([^_]+)_.*", "$1");
     new TokenRevocation(node, id.strip(), keepsCreated).run();
   }
 }
