@@ -16,8 +16,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class LoopbackPeerTest {
   private static final String HEADER = "  sl  local_address rem_address   st tx_queue rx_queue\n";
-  private static final InetSocketAddress NODE = new InetSocketAddress("127.0.0.1", 0x1B9E);
-  private static final InetSocketAddress PEER = new InetSocketAddress("127.0.0.1", 0xC000);
+  private static final InetSocketAddress NODE =
+      new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0x1B9E);
+  private static final InetSocketAddress PEER =
+      new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0xC000);
 
   @TempDir Path process;
 
