@@ -21,7 +21,21 @@ record LiveBackups(CallQueue calls, MemberOnly memberOnly) implements BackupServ
   @Override
   public KringleFuture<Page> read(Optional<String> cursor, boolean includesCaches) {
     Objects.requireNonNull(cursor, "cursor");
-    return ask((backups, done) -> backups.read(cursor, includesCaches, List.of(), done));
+    return ask((backups, done) ->
+        backups.read(
+            cursor,
+            includesCaches,
+            List.of(),
+            page -> done.accept(page.then(LiveBackups::present))));
+  }
+
+  /** The cursor of a partial backup remembers the ranges that it skips. */
+  private static Result<Page> present(Page page) {
+    return page.missing()
+        ? Result.failed(
+            Failure.Kind.UNAVAILABLE,
+            "the range from " + page.from() + " was unavailable when this backup began")
+        : Result.ok(page);
   }
 
   @Override

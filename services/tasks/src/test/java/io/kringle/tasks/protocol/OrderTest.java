@@ -181,7 +181,7 @@ final class OrderTest {
   }
 
   @Test
-  void keepsExactlyTheLastOutcomesUpToTheLimit() {
+  void keepsExactlyTheLastPlainOutcomesUpToTheLimitBeyondAnHour() {
     TasksConfig defaults = SettingsReader.defaults("tasks.", TasksConfig.class);
     QueueFixture queue =
         new QueueFixture(
@@ -199,7 +199,7 @@ final class OrderTest {
             .toList();
     queue.work(1, 512, QueueFixture::succeed);
     queue.awaitRuns(1_002);
-    queue.cluster.run(Duration.ofSeconds(1));
+    queue.cluster.run(Duration.ofMinutes(62));
     assertThat(queue.lookUp(tasks.get(1).value().id())).isEmpty();
     assertThat(queue.lookUp(tasks.get(2).value().id())).isPresent();
   }

@@ -45,15 +45,15 @@ class TasksConfigTest {
   }
 
   @Test
-  void outcomesAreEvictedByCountAndByAge() {
+  void outcomesAreEvictedByAgeAndNotByCount() {
     queue.work(1, 1, QueueFixture::succeed);
     List<String> ids = List.of(finish("a"), finish("b"), finish("c"));
     assertThat(ids.stream().map(id -> queue.lookUp(id).isPresent()))
-        .containsExactly(false, true, true);
+        .containsExactly(true, true, true);
 
     queue.cluster.run(QueueFixture.LONG);
     finish("d");
-    assertThat(queue.lookUp(ids.get(2))).isEmpty();
+    assertThat(ids).allMatch(id -> queue.lookUp(id).isEmpty());
   }
 
   private String finish(String body) {
