@@ -101,13 +101,13 @@ final class DeduplicationTest {
   }
 
   @Test
-  void queueRemembersAKeyForTheRetentionAfterItsOutcomeIsEvicted() {
+  void queueRemembersAKeyForTheRetentionHoweverManyTasksFollow() {
     TaskOptions unique = TaskOptions.DEFAULT.unique("key");
     queue().work((task, run) -> {}, 1);
     String first = queue().enqueue(BODY, unique).await().id();
     IntStream.range(0, 50).forEach(i -> queue().enqueue(BODY).await());
     ring.run(Duration.ofMinutes(18));
-    assertThat(queue().find(first).await()).isEmpty();
+    assertThat(queue().find(first).await()).isPresent();
     restartAll();
 
     assertThat(queue().enqueue(BODY, unique).await().id()).isEqualTo(first);

@@ -3,7 +3,9 @@ package io.kringle.tasks.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.QueueLimits;
+import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
+import io.kringle.TaskStatus;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;
@@ -181,7 +183,7 @@ final class OrderTest {
   }
 
   @Test
-  void keepsExactlyTheLastPlainOutcomesUpToTheLimitBeyondAnHour() {
+  void listsExactlyTheLastOutcomesUpToTheLimit() {
     TasksConfig defaults = SettingsReader.defaults("tasks.", TasksConfig.class);
     QueueFixture queue =
         new QueueFixture(
@@ -199,8 +201,13 @@ final class OrderTest {
             .toList();
     queue.work(1, 512, QueueFixture::succeed);
     queue.awaitRuns(1_002);
-    queue.cluster.run(Duration.ofMinutes(62));
-    assertThat(queue.lookUp(tasks.get(1).value().id())).isEmpty();
-    assertThat(queue.lookUp(tasks.get(2).value().id())).isPresent();
+    queue.cluster.run(Duration.ofSeconds(1));
+    Cluster.Node node = queue.node(0);
+    List<TaskStatus> listed =
+        queue.cluster.await(
+            node.<List<TaskStatus>>call(
+                done -> node.tasks.list(Cluster.QUEUE, TaskFilter.ENDED, "", 1, done)));
+    assertThat(listed.getFirst().id()).isEqualTo(tasks.get(2).value().id());
+    assertThat(queue.lookUp(tasks.get(0).value().id())).isPresent();
   }
 }
