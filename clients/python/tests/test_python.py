@@ -339,3 +339,18 @@ def types_reach_the_blocking_client(ring: kringle.blocking.Client) -> tuple[int 
     """Only mypy runs this. It also reports an ignore that is not needed."""
     ring.map("m", int).put("k", "text")  # type: ignore[arg-type]
     return ring.map("m", int).get("k"), ring.service("s", int, str).call("k", 1)
+
+
+def test_reads_a_profile_as_the_command_does(tmp_path):
+    source = Path(os.environ["KRINGLE_PROFILE"])
+    for name in ("client.token", "ring.crt"):
+        (tmp_path / name).write_text(source.with_name(name).read_text(), encoding="utf-8-sig", newline="\r\n")
+    profile = tmp_path / "client.profile"
+    text = "  ! a comment\n" + source.read_text().replace("token-file =", "token-file:")
+    profile.write_text(text, encoding="utf-8-sig", newline="\r\n")
+    with kringle.blocking.connect(tmp_path) as ring:
+        assert ring.store.get("never written") is None
+
+    profile.write_text(text.replace("token-file", "token_file"))
+    with pytest.raises(kringle.ConfigurationError, match="unknown key"):
+        kringle.blocking.connect(tmp_path)

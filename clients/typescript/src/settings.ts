@@ -1,9 +1,10 @@
 import { X509Certificate } from "node:crypto";
-import { readFileSync, statSync } from "node:fs";
+import { readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { ConfigurationError } from "./errors.js";
 
 const RELOAD_INTERVAL = 2000;
+const PROFILE_KEYS = ["node", "ca", "token-file", "ring-key"];
 
 /** The addresses and credentials. The files of the token and the certificate are reread while they are in use. */
 export class Settings {
@@ -53,12 +54,16 @@ export class Settings {
   #readProfile(path: string): string[] {
     const file = statSync(path, { throwIfNoEntry: false })?.isDirectory() ? join(path, "client.profile") : path;
     const hint = "pass the folder 'client' that 'kringle init' writes, or a URL such as https://host:7070";
-    const lines = read(file, hint).matchAll(/^\s*([\w-]+)\s*=(.*)$/gm);
-    const values = new Map(lines.map(([, name, value]) => [name, value?.trim()]));
+    const values = properties(read(file, hint));
     const [nodes, tokenFile, ca] = ["node", "token-file", "ca"].map((name) => values.get(name));
     if (nodes === undefined) throw new ConfigurationError(`${file} is not a profile: ${hint}`);
-    this.#tokenFile = tokenFile && resolve(dirname(file), tokenFile);
-    this.#caFile ||= ca && resolve(dirname(file), ca);
+    if (values.keys().some((name) => !PROFILE_KEYS.includes(name))) {
+      // The key is not quoted: it may be a token that was pasted by mistake.
+      throw new ConfigurationError(`${file} has an unknown key: it may set only node, ca, token-file and ring-key`);
+    }
+    const folder = dirname(realpathSync(file));
+    this.#tokenFile = tokenFile && resolve(folder, tokenFile);
+    this.#caFile ||= ca && resolve(folder, ca);
     return addresses(nodes);
   }
 
@@ -83,10 +88,18 @@ function addresses(list: string): string[] {
     .filter(Boolean);
 }
 
+/** Reads Java properties, as the command line does. */
+function properties(text: string): Map<string, string> {
+  const joined = text.replaceAll(/^[ \t]*[#!].*/gm, "").replaceAll(/\\\r?\n[ \t]*/g, "");
+  const pairs = joined.matchAll(/^[ \t]*([^\s=:]+)[ \t]*[=:]?(.*)/gm);
+  return new Map(pairs.map(([, name = "", value = ""]) => [name, value.trim().replaceAll(/\\(.)/g, "$1")]));
+}
+
 function read(file: string, hint: string): string {
   try {
-    return readFileSync(file, "utf8");
+    return new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(file));
   } catch (failure) {
+    if (failure instanceof TypeError) throw new ConfigurationError(`${file} is not UTF-8: ${hint}`);
     throw new ConfigurationError(`cannot read ${file} (${(failure as NodeJS.ErrnoException).code}): ${hint}`);
   }
 }

@@ -6,7 +6,8 @@ import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { randomBytes, randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { createReadStream } from "node:fs";
 import { Readable } from "node:stream";
@@ -129,4 +130,19 @@ test("a script connects from its environment, and exits without closing", async 
   const options = { env, timeout: 25_000 };
   const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", script], options);
   assert.equal(stdout, "1\n");
+});
+
+test("a profile is read as the command reads it", async () => {
+  const source = process.env.KRINGLE_PROFILE ?? "";
+  using folder = mkdtempDisposableSync(join(tmpdir(), "kringle-"));
+  const save = (name: string, content: string): void =>
+    writeFileSync(join(folder.path, name), `\uFEFF${content.replaceAll("\n", "\r\n")}`);
+  for (const name of ["client.token", "ring.crt"]) save(name, readFileSync(join(dirname(source), name), "utf8"));
+  const profile = `  ! a comment\n${readFileSync(source, "utf8").replace("token-file =", "token-file:")}`;
+  save("client.profile", profile);
+  await using ring = connect(folder.path);
+  assert.equal(await ring.store.get("never written"), undefined);
+
+  save("client.profile", profile.replace("token-file", "token_file"));
+  assert.throws(() => connect(folder.path), /unknown key/);
 });

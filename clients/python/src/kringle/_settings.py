@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import ssl
 import time
 from collections.abc import Sequence
@@ -16,6 +17,7 @@ StrPath: TypeAlias = "str | os.PathLike[str]"
 Source: TypeAlias = "StrPath | Sequence[str] | None"
 
 _RELOAD_INTERVAL = 2.0
+_PROFILE_KEYS = {"node", "ca", "token-file", "ring-key"}
 
 
 class Settings:
@@ -52,14 +54,16 @@ class Settings:
     def _read_profile(self, path: Path) -> list[str]:
         file = path / "client.profile" if path.is_dir() else path
         hint = "pass the folder 'client' that 'kringle init' writes, or a URL such as https://host:7070"
-        pairs = (line.partition("=") for line in _read(file, hint).splitlines() if not line.startswith("#"))
-        values = {name.strip(): value.strip() for name, _, value in pairs}
+        values = _properties(_read(file, hint))
         if "node" not in values:
             raise ConfigurationError(f"{file} is not a profile: {hint}")
+        if not values.keys() <= _PROFILE_KEYS:
+            # The key is not quoted: it may be a token that was pasted by mistake.
+            raise ConfigurationError(f"{file} has an unknown key: it may set only node, ca, token-file and ring-key")
         if "token-file" in values:
-            self._token_file = file.absolute().parent / values["token-file"]
+            self._token_file = file.resolve().parent / values["token-file"]
         if "ca" in values and not self._ca_file:
-            self._ca_file = file.absolute().parent / values["ca"]
+            self._ca_file = file.resolve().parent / values["ca"]
         return _addresses(values["node"])
 
     def _load(self) -> None:
@@ -89,9 +93,18 @@ def _addresses(text: str) -> list[str]:
     return [address.strip() for address in text.split(",") if address.strip()]
 
 
+def _properties(text: str) -> dict[str, str]:
+    """Reads Java properties, as the command line does."""
+    joined = re.sub(r"\\\n[ \t]*", "", re.sub(r"(?m)^[ \t]*[#!].*", "", text))
+    pairs = re.findall(r"(?m)^[ \t]*([^\s=:]+)[ \t]*[=:]?(.*)", joined)
+    return {name: re.sub(r"\\(.)", r"\1", value.strip()) for name, value in pairs}
+
+
 def _read(file: Path, hint: str) -> str:
     try:
-        return file.read_text(encoding="utf-8", errors="replace")
+        return file.read_text(encoding="utf-8-sig")
+    except UnicodeDecodeError:
+        raise ConfigurationError(f"{file} is not UTF-8: {hint}") from None
     except OSError as failure:
         raise ConfigurationError(f"cannot read {file} ({failure.strerror}): {hint}") from failure
 
