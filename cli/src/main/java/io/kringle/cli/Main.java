@@ -4,7 +4,9 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.StandardOutput;
+import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.VersionProvider;
+import io.kringle.common.io.ControlCharacters;
 import io.kringle.common.io.HomePaths;
 import io.kringle.common.io.Logs;
 import io.kringle.node.operations.OperationFailure;
@@ -92,7 +94,7 @@ public final class Main {
           failure instanceof NoClassDefFoundError
               ? ApiFailures.cannotStart(failure).getMessage()
               : failure.toString();
-      Logs.printLast(() -> System.err.println("kringle: " + reason));
+      Logs.printLast(() -> Terminal.note("kringle: " + reason));
     } finally {
       Runtime.getRuntime().halt(Exit.FAILED);
     }
@@ -173,6 +175,6 @@ public final class Main {
   }
 
   private static String oneLine(String text) {
-    return text.replaceAll("\\s*[\\r\\n]+\\s*", " ");
+    return ControlCharacters.escape(text.replaceAll("\\s*[\\r\\n]+\\s*", " "));
   }
 }

@@ -140,14 +140,26 @@ class QueueCommandTest {
     Files.writeString(file, "good\n" + "x".repeat(300_000) + "\n\n");
     assertThat(run("task", "load", "loaded", file.toString())).isEqualTo(Exit.FAILED);
     assertThat(err.toString()).isEmpty();
-    assertThat(output("queue", "list")).contains("loaded: 1502 waiting");
+    assertThat(output("queue", "list")).contains("loaded: 1501 waiting");
   }
 
   @Test
   void loadDropsAByteOrderMarkAndWindowsLineEnds(@TempDir Path directory) throws IOException {
     load(directory, "windows", List.of("\uFEFFann\r", "\r", "b\rob\r", "eve"));
 
-    assertThat(drain("windows")).containsExactly("ann", "", "b\rob", "eve");
+    assertThat(drain("windows")).containsExactly("ann", "b\rob", "eve");
+  }
+
+  @Test
+  void loadTakesAJsonArrayAsItsObjectsButLinesOfArraysAsLines(@TempDir Path directory)
+      throws IOException {
+    assertThat(load(directory, "array", List.of("[", " {\"a\": 1.10},", " {\"a\": 2}", "]")))
+        .startsWith("stored 2 ");
+    assertThat(load(directory, "arrays", List.of("[{\"a\":1}]", "", "[{\"a\":2}]")))
+        .contains("skipped 1 without data");
+
+    assertThat(drain("array")).containsExactly("{\"a\":1.10}", "{\"a\":2}");
+    assertThat(drain("arrays")).containsExactly("[{\"a\":1}]", "[{\"a\":2}]");
   }
 
   /** Loads lines, and returns the summary. */

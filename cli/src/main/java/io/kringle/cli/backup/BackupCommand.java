@@ -92,7 +92,7 @@ public final class BackupCommand implements Callable<Integer> {
       if (Terminal.isOut()) {
         throw CommandFailure.usage("a backup is binary: redirect the output, or name a file");
       }
-      System.err.println("backed up " + write(System.out).text());
+      Terminal.note("backed up " + write(System.out).text());
     } else {
       BackupSummary summary = writeFile();
       node.print(summary, "backed up " + summary.text());
@@ -136,7 +136,7 @@ public final class BackupCommand implements Callable<Integer> {
         ring.warnOfEarlierNodes();
       }
       if (includesBlobs && summary.lacksRanges() && summary.blobs() == 0) {
-        System.err.println(
+        Terminal.note(
             "note: the backup has no blobs. If the list of blobs is in a missing range, copy the"
                 + " directory blobs/ of each node");
       }

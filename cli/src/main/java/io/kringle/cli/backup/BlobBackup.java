@@ -6,6 +6,7 @@ import io.kringle.cli.blobs.BlobClient;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TextTable;
 import io.kringle.node.BackupVerifier;
 import io.kringle.node.operations.BackupFormat;
@@ -185,16 +186,17 @@ final class BlobBackup implements BackupRun.Blobs {
     try {
       ring.forEach(blob -> lengths.accept(blob.length()));
       if (lengths.getCount() > 0) {
-        System.err.printf(
-            "note: the content of %s (%s) %s%n",
-            BackupSummary.count(lengths.getCount(), "blob"),
-            TextTable.size(lengths.getSum()),
-            predicate);
+        Terminal.note(
+            "note: the content of %s (%s) %s"
+                .formatted(
+                    BackupSummary.count(lengths.getCount(), "blob"),
+                    TextTable.size(lengths.getSum()),
+                    predicate));
       }
     } catch (CommandFailure failure) {
       // A node without the feature has no such route, and no blobs.
       if (failure.exit() != Exit.NOT_FOUND) {
-        System.err.println("note: the content of blobs, if there are any, " + predicate);
+        Terminal.note("note: the content of blobs, if there are any, " + predicate);
       }
     }
   }

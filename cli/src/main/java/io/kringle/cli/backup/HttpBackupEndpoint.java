@@ -8,6 +8,7 @@ import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.PartialReads;
+import io.kringle.cli.support.Terminal;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.BackupJson;
 import io.kringle.http.model.RingJson;
@@ -99,10 +100,10 @@ final class HttpBackupEndpoint implements BackupEndpoint {
   void warnOfEarlierNodes() {
     findNode(format -> format < FIRST_FORMAT_WITH_ONE_MOMENT)
         .ifPresent(name ->
-            System.err.printf(
-                "warning: node %s runs an earlier version, so the backup is not of one moment;"
-                    + " take another after the upgrade%n",
-                name));
+            Terminal.note(
+                ("warning: node %s runs an earlier version, so the backup is not of one moment;"
+                        + " take another after the upgrade")
+                    .formatted(name)));
   }
 
   /** Returns the name of a responding node with such a format. */
@@ -174,7 +175,7 @@ final class HttpBackupEndpoint implements BackupEndpoint {
             || System.nanoTime() - start > RETRY_TIMEOUT.toNanos()) {
           throw failure;
         }
-        System.err.println("  retrying: " + failure.getMessage());
+        Terminal.note("  retrying: " + failure.getMessage());
         NanoDeadlines.sleep(Duration.ofSeconds(1));
       }
     }

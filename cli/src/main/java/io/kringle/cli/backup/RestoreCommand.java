@@ -10,7 +10,6 @@ import io.kringle.cli.security.RevokedTokens;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
-import io.kringle.cli.support.LineWrapper;
 import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.cli.support.Terminal;
@@ -174,7 +173,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   /** Fails if the operator declines the merge, or cannot be asked. */
   private void confirmMerge() throws IOException {
-    System.err.print(LineWrapper.words("kringle: warning: ", 2, BackupJson.MERGE_WARNING));
+    Terminal.noteWrapped("kringle: warning: ", BackupJson.MERGE_WARNING);
     if (!acceptDataLoss && !(Terminal.isIn() && Terminal.isErr() && ask())) {
       throw CommandFailure.usage(
           "nothing was merged, because a merge can split transactions and entities: confirm it on"
@@ -218,7 +217,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (wrotePages) {
       node.print(summary, "restored " + summary.text());
       if (!restoresTokens || !restoresSessions) {
-        System.err.println(
+        Terminal.note(
             "note: access tokens come back only with --tokens, and sessions only with --sessions");
       }
       if (summary.omittedBlobs() > 0) {

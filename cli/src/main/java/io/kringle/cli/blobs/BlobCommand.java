@@ -12,6 +12,7 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.OutputPath;
 import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.ProgressInputStream;
+import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
 import io.kringle.common.io.AtomicFile;
@@ -65,9 +66,9 @@ public final class BlobCommand {
     BlobInfo blob = upload(node.client(), file, name, copies);
     node.print(blob, blob.id());
     if (blob.copies() < blob.wantedCopies()) {
-      System.err.printf(
-          "note: the blob has only %s; it gets the others when more nodes can store it%n",
-          copies(blob));
+      Terminal.note(
+          "note: the blob has only %s; it gets the others when more nodes can store it"
+              .formatted(copies(blob)));
     }
   }
 
@@ -94,7 +95,7 @@ public final class BlobCommand {
         if (!isRegular || attempt == nodes.size() || !isOfDisk(failure)) {
           throw failure;
         }
-        System.err.println("note: " + failure.getMessage());
+        Terminal.note("note: " + failure.getMessage());
         nodes.advance();
       }
     }

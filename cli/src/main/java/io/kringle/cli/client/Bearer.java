@@ -2,8 +2,8 @@ package io.kringle.cli.client;
 
 import io.kringle.auth.RingKeyToken;
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.LineWrapper;
 import io.kringle.cli.support.SecretFileReader;
+import io.kringle.cli.support.Terminal;
 import io.kringle.transport.identity.RingKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ final class Bearer {
               ? "the ring has lost the profile's token, so this command uses %s. Replace the token"
                   + " with one from 'kringle token create admin --role admin'."
               : "the ring cannot verify the profile's token now, so this command uses %s.";
-      System.err.print(LineWrapper.words("kringle: note: ", 2, text.formatted(keyFile.get())));
+      Terminal.noteWrapped("kringle: note: ", text.formatted(keyFile.get()));
     }
     return key.isPresent();
   }

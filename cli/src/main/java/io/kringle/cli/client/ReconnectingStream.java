@@ -2,6 +2,7 @@ package io.kringle.cli.client;
 
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Terminal;
 import io.kringle.http.model.EndedJson;
 import io.kringle.testkit.Pause;
 import java.time.Duration;
@@ -47,7 +48,7 @@ public final class ReconnectingStream {
       if (ended.isPresent() && !ended.get().reconnect()) {
         throw CommandFailure.failed("the stream has ended: " + ended.get().reason());
       }
-      System.err.println(
+      Terminal.note(
           "kringle: lost the connection to "
               + first.node()
               + ended.map(end -> " (" + end.reason() + ")").orElse("")

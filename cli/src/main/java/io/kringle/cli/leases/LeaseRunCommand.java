@@ -10,6 +10,7 @@ import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Terminal;
 import io.kringle.cli.worker.Executables;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.ProblemJson;
@@ -122,7 +123,7 @@ final class LeaseRunCommand implements Callable<Integer> {
           throw failure;
         }
         if (failures <= nodes.size()) {
-          System.err.println("kringle: retrying: " + failure.getMessage());
+          Terminal.note("kringle: retrying: " + failure.getMessage());
         }
         nodes.advance();
         Pause.of(RETRY_DELAY);

@@ -6,6 +6,7 @@ import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.process.ProcessTree;
 import io.kringle.cli.process.Watchdog;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Terminal;
 import io.kringle.cli.worker.CommandEnvironment;
 import io.kringle.cli.worker.Executables;
 import java.io.IOException;
@@ -45,7 +46,7 @@ final class LeasedCommand {
         code = runUnder(lease, granted, ttl, watchdog);
       } finally {
         if (processes.isRunning() || !lease.release()) {
-          System.err.println("kringle: the lease was not released, and will expire");
+          Terminal.note("kringle: the lease was not released, and will expire");
         }
       }
       exit.complete(code);
@@ -73,7 +74,7 @@ final class LeasedCommand {
     }
     Optional<String> loss = lease.loss();
     if (loss.isPresent()) {
-      System.err.println("kringle: the command was not started: " + loss.get());
+      Terminal.note("kringle: the command was not started: " + loss.get());
       return Exit.LEASE_LOST;
     }
     Process process = start(granted);
@@ -108,9 +109,9 @@ final class LeasedCommand {
     processes.stop(() -> NanoDeadlines.earlier(graceEnd, lease.killAt()));
     // Printing comes last, because it blocks if nobody reads standard error.
     if (processes.isRunning()) {
-      System.err.println("kringle: some processes of the command could not be killed");
+      Terminal.note("kringle: some processes of the command could not be killed");
     }
-    loss.ifPresent(reason -> System.err.println("kringle: the command was stopped: " + reason));
+    loss.ifPresent(reason -> Terminal.note("kringle: the command was stopped: " + reason));
     return loss.isPresent() ? Exit.LEASE_LOST : process.waitFor();
   }
 }

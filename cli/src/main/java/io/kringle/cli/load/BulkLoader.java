@@ -150,7 +150,17 @@ public final class BulkLoader {
 
   /** Counts a row that cannot be read. */
   public void refuse(long line, String reason) {
-    counts.read.incrementAndGet();
-    counts.refuse(line, reason);
+    refuse(line, reason, 1);
+  }
+
+  /** Counts rows from a line on that cannot be read, for one reason. */
+  public void refuse(long line, String reason, long rows) {
+    counts.read.addAndGet(rows);
+    counts.refuse(line, reason, rows);
+  }
+
+  /** Counts a row that holds no data. */
+  public void skip() {
+    counts.skipped.incrementAndGet();
   }
 }

@@ -5,7 +5,6 @@ import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
-import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.common.Bytes;
 import io.kringle.common.io.ConnectionFailures;
 import io.kringle.http.model.JsonBytes;
@@ -141,11 +140,14 @@ public final class LoadBatch {
       } else if (status == 200 || status == 201) {
         // After a retry, a row that the first attempt has created does not count as new.
         counts.created.addAndGet(status == 201 ? 1 : 0);
+        if (!target.isOrdered()) {
+          counts.wrote(rows.get(i).key());
+        }
         progress.accept(counts.stored.incrementAndGet());
       } else {
         // The keys of an ordered target are generated, and mean nothing to the user.
-        String key = "key '" + TerminalEscapes.text(rows.get(i).key()) + "': ";
-        counts.refuse(rows.get(i).line(), target.isOrdered() ? detail : key + detail);
+        String key = "key '" + rows.get(i).key() + "': ";
+        counts.refuse(rows.get(i).line(), target.isOrdered() ? detail : key + detail, 1);
       }
     }
     return new Retry(failed, reason);

@@ -8,6 +8,8 @@ import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.ProgressInputStream;
+import io.kringle.cli.support.Terminal;
+import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.AdminPaths;
 import java.io.IOException;
 import java.util.List;
@@ -77,34 +79,53 @@ public final class LoadRun {
     progress.finish();
     double seconds = (System.nanoTime() - start) / 1e9;
     for (LoadCounts.Refusal refusal : counts.refusals()) {
-      System.err.println("  line " + refusal.line() + ": " + refusal.reason());
+      Terminal.note("  line " + refusal.line() + ": " + TerminalEscapes.text(refusal.reason()));
     }
-    long unlisted = counts.refused() - counts.refusals().size();
+    long unlisted =
+        counts.refused() - counts.refusals().stream().mapToLong(LoadCounts.Refusal::rows).sum();
     if (unlisted > 0) {
-      System.err.println("  and " + unlisted + " more");
+      Terminal.note("  and " + unlisted + " more");
     }
     long rate = Math.round(counts.stored() / Math.max(1e-3, seconds));
     if (node.json()) {
       ObjectNode summary = CommandJson.MAPPER.createObjectNode().put("stored", counts.stored());
       if (reportsNew) {
         summary.put("new", counts.created.get());
+      } else {
+        summary.put("overwritten", counts.overwritten());
       }
       System.out.println(
           summary
               .put("refused", counts.refused())
+              .put("skipped", counts.skipped.get())
               .put("retried", counts.retried.get())
               .put("seconds", seconds)
               .put("rate", rate));
     } else {
       System.out.printf(
           Locale.ROOT,
-          "stored %,d%s, refused %,d, retried %,d, in %.1f s, %,d/s%n",
+          "stored %,d%s, refused %,d%s, retried %,d, in %.1f s, %,d/s%n",
           counts.stored(),
-          reportsNew ? String.format(Locale.ROOT, " (%,d new)", counts.created.get()) : "",
+          reportsNew
+              ? String.format(Locale.ROOT, " (%,d new)", counts.created.get())
+              : overwritten(),
           counts.refused(),
+          counts.skipped.get() == 0
+              ? ""
+              : String.format(Locale.ROOT, ", skipped %,d without data", counts.skipped.get()),
           counts.retried.get(),
           seconds,
           rate);
     }
+  }
+
+  private String overwritten() {
+    return counts.overwritten() == 0 && !counts.hasTooManyKeys()
+        ? ""
+        : String.format(
+            Locale.ROOT,
+            " (%s%,d overwrote an earlier row with the same key)",
+            counts.hasTooManyKeys() ? "at least " : "",
+            counts.overwritten());
   }
 }

@@ -6,6 +6,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.Plural;
+import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
 import io.kringle.http.model.AdminPaths;
@@ -47,7 +48,7 @@ public final class ClientsCommand implements Runnable {
           page.clients().forEach(each -> node.print(each, format(each)));
         });
     if (isPartial) {
-      System.err.println("kringle: warning: " + PARTIAL);
+      Terminal.note("kringle: warning: " + PARTIAL);
     }
   }
 

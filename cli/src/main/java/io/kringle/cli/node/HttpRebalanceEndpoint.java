@@ -9,6 +9,7 @@ import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.security.MovedIds;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
@@ -102,7 +103,7 @@ final class HttpRebalanceEndpoint implements RebalanceEndpoint {
   @Override
   public void progress(String line) {
     if (!line.equals(lastProgress)) {
-      System.err.println(TerminalEscapes.text(line));
+      Terminal.note(TerminalEscapes.text(line));
       lastProgress = line;
     }
   }

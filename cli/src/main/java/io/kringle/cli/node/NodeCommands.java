@@ -9,6 +9,7 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.LineWrapper;
 import io.kringle.cli.support.Progress;
+import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.HttpJson;
@@ -132,7 +133,7 @@ public final class NodeCommands {
     }
     var request = new RingJson.LeaveRequest(force, Optional.of(timeout.toMillis() + "ms"));
     LeaveProgress status = client.post(AdminPaths.LEAVE).json(request).read(LeaveProgress.class);
-    status.obstacles().forEach(obstacle -> System.err.println("kringle: warning: " + obstacle));
+    status.obstacles().forEach(obstacle -> Terminal.note("kringle: warning: " + obstacle));
     boolean hasArcs = status.initialArcs() > 0;
     int total = Math.max(1, status.initialArcs());
     Progress progress = Progress.of("arcs handed over", total);

@@ -4,6 +4,7 @@ import io.kringle.Kringle;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.StandardOutput;
+import io.kringle.cli.support.Terminal;
 import io.kringle.common.io.Logs;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.files.LeftMarker;
@@ -55,7 +56,7 @@ final class NodeProcess {
     if (!node.ended().toCompletableFuture().isCompletedExceptionally()) {
       Optional<String> message =
           late.map(failure -> "kringle: " + ApiFailures.cause(failure).getMessage());
-      Logs.printLast(() -> message.ifPresent(System.err::println));
+      Logs.printLast(() -> message.ifPresent(Terminal::note));
       Runtime.getRuntime().halt(late.isPresent() ? Exit.FAILED : Exit.DONE);
     }
   }

@@ -3,6 +3,7 @@ package io.kringle.cli.node;
 import io.kringle.SlowOperations;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TextTable;
 import io.kringle.http.model.AdminPaths;
 import java.time.Duration;
@@ -42,7 +43,7 @@ public final class SlowCommand implements Runnable {
     List<SlowOperations.Entry> shown = all.operations().stream().limit(limit).toList();
     node.print(new SlowOperations(shown, all.partial()), format(shown));
     if (all.partial()) {
-      System.err.println(
+      Terminal.note(
           "kringle: warning: operations may be missing, because not all members responded");
     }
   }

@@ -7,6 +7,7 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.LineWrapper;
 import io.kringle.cli.support.Plural;
+import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
 import io.kringle.http.model.AdminPaths;
@@ -81,7 +82,7 @@ public final class StatusCommand implements Callable<Integer> {
           client.get(AdminPaths.HOSTS).read(ClientJson.HostList.class).names());
     } catch (CommandFailure failure) {
       String reason = TerminalEscapes.text(String.valueOf(failure.getMessage()));
-      System.err.println("kringle: warning: cannot list the clients: " + reason);
+      Terminal.note("kringle: warning: cannot list the clients: " + reason);
       return status;
     }
   }
@@ -124,7 +125,7 @@ public final class StatusCommand implements Callable<Integer> {
   private void progress(String reason) {
     if (!reason.equals(lastReason)) {
       lastReason = reason;
-      System.err.println("waiting: " + TerminalEscapes.text(reason));
+      Terminal.note("waiting: " + TerminalEscapes.text(reason));
     }
   }
 

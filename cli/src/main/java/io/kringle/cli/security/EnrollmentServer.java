@@ -2,6 +2,7 @@ package io.kringle.cli.security;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.kringle.cli.support.Terminal;
 import io.kringle.common.LogThrottle;
 import io.kringle.common.io.ConnectionFailures;
 import io.kringle.common.io.DaemonThreads;
@@ -57,7 +58,7 @@ public final class EnrollmentServer implements AutoCloseable {
   private final SSLContext tls;
   private final InstantSource clock;
   private final PendingConnections pending = new PendingConnections();
-  private final LogThrottle log = new LogThrottle(LOG_INTERVAL, System.err::println);
+  private final LogThrottle log = new LogThrottle(LOG_INTERVAL, Terminal::note);
 
   /**
    * Binds the server socket. Clients reveal the secret only to the ring key's {@code credentials}.

@@ -1,6 +1,6 @@
 package io.kringle.cli.security;
 
-import io.kringle.cli.support.LineWrapper;
+import io.kringle.cli.support.Terminal;
 
 /** Warns the operator after a command that may have undone the revocation of access tokens. */
 public final class RevokedTokens {
@@ -8,11 +8,9 @@ public final class RevokedTokens {
 
   /** Prints the warning to standard error. */
   public static void warn() {
-    System.err.print(
-        LineWrapper.words(
-            "kringle: warning: ",
-            2,
-            "revoked tokens may have come back: check 'kringle token list', and revoke them"
-                + " again"));
+    Terminal.noteWrapped(
+        "kringle: warning: ",
+        "revoked tokens may have come back: check 'kringle token list', and revoke them"
+            + " again");
   }
 }

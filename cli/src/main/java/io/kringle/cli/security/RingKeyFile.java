@@ -2,6 +2,7 @@ package io.kringle.cli.security;
 
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.SecretFileReader;
+import io.kringle.cli.support.Terminal;
 import io.kringle.common.io.AtomicFile;
 import io.kringle.common.io.FileFailures;
 import io.kringle.node.files.SecretFile;
@@ -199,7 +200,7 @@ final class RingKeyFile {
     try {
       if (Files.exists(published) && key.isAuthority(Files.readString(published))) {
         AtomicFile.write(published, authority.getBytes(StandardCharsets.US_ASCII));
-        System.err.println(
+        Terminal.note(
             published + " now covers the new hosts: replace its copies, or HTTPS will reject them");
       }
     } catch (IOException unusable) {

@@ -2,6 +2,7 @@ package io.kringle.cli.security;
 
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Terminal;
 import io.kringle.common.io.ListenFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.transport.identity.Invitation;
@@ -66,7 +67,7 @@ final class RingKeyInviteCommand implements Runnable {
         new EnrollmentServer(address, key.credentials(), InstantSource.system())) {
       Invitation invitation = Invitation.to(key, new Endpoint(address.host(), server.port()));
       System.out.println(invitation);
-      System.err.println(
+      Terminal.note(
           "on each machine, pipe the invitation to 'kringle ring-key accept --data DIR' before %s"
               .formatted(now.plus(timeout).truncatedTo(ChronoUnit.SECONDS)));
       int issued =
@@ -84,7 +85,7 @@ final class RingKeyInviteCommand implements Runnable {
   private String admit(RingKey key, PublicKey node, Optional<String> name) {
     Admitted admitted = options.admit(file, key, node, name, Optional.empty());
 
-    System.err.println("admitted " + admitted.name() + " as node " + admitted.id());
+    Terminal.note("admitted " + admitted.name() + " as node " + admitted.id());
     return admitted.pem();
   }
 }

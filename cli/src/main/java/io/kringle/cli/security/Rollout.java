@@ -10,6 +10,7 @@ import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Terminal;
 import io.kringle.common.io.AtomicFile;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
@@ -112,7 +113,7 @@ final class Rollout {
       try {
         write(target, content.text());
       } catch (CommandFailure unwritable) {
-        System.err.println(node + " gets no new files: " + unwritable.getMessage());
+        Terminal.note(node + " gets no new files: " + unwritable.getMessage());
         return;
       }
       command.add(target.toString());
@@ -125,7 +126,7 @@ final class Rollout {
     try {
       int exit = shell.start().waitFor();
       if (exit != 0) {
-        System.err.println("the command of --copy has failed for " + node + ": exit code " + exit);
+        Terminal.note("the command of --copy has failed for " + node + ": exit code " + exit);
       }
     } catch (IOException noShell) {
       throw CommandFailure.failed("cannot run the command of --copy: " + noShell.getMessage());

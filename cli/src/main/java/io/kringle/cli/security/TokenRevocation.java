@@ -4,6 +4,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.TokenJson;
@@ -59,9 +60,9 @@ record TokenRevocation(ClientOptions node, String id, boolean keepsCreated) {
     try {
       listing.run();
     } catch (CommandFailure failure) {
-      System.err.printf(
-          "note: cannot list all that the token has created (%s); see 'kringle %s'%n",
-          failure.getMessage(), command);
+      Terminal.note(
+          "note: cannot list all that the token has created (%s); see 'kringle %s'"
+              .formatted(failure.getMessage(), command));
     }
   }
 }

@@ -1,13 +1,13 @@
 package io.kringle.cli.store;
 
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.RuntimeJsonMappingException;
-import com.fasterxml.jackson.dataformat.csv.CsvMapper;
-import com.fasterxml.jackson.dataformat.csv.CsvParser;
-import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import io.kringle.cli.load.RowText;
+import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
+import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.common.Bytes;
 import java.io.IOException;
 import java.io.Reader;
@@ -18,60 +18,81 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads CSV (RFC 4180) with a header line. Each row becomes a JSON object of strings. */
+/** Reads CSV (RFC 4180) with a {@link CsvHeader}. Each row becomes a JSON object of strings. */
 final class CsvRowReader implements RowReader {
   private final MappingIterator<List<String>> rows;
   private final String field;
   private final List<String> header;
+  private int rowsAboveHeader;
+  private boolean isHeaderRead;
 
-  /** An error in the header, which is reported as the only row. */
-  private final Optional<Row> headerError;
-
-  private boolean isErrorReported;
-
-  CsvRowReader(Reader reader, String field) throws IOException {
-    CsvMapper mapper =
-        CsvMapper.builder()
-            .enable(CsvParser.Feature.WRAP_AS_ARRAY, CsvParser.Feature.SKIP_EMPTY_LINES)
-            .build();
-    mapper.getFactory().setStreamReadConstraints(StreamReadConstraints.defaults());
-    this.rows =
-        mapper.readerForListOf(String.class).with(CsvSchema.emptySchema()).readValues(reader);
+  /**
+   * Creates a reader that is at the start of the input.
+   *
+   * @throws CommandFailure if the header cannot be used
+   */
+  CsvRowReader(Reader reader, String field, CsvHeader found) throws IOException {
+    this.rows = CsvHeader.rows(reader, found.separator());
     this.field = field;
-    this.header = rows.hasNext() ? rows.next() : List.of();
-    this.headerError = headerError(header);
-    if (headerError.isEmpty() && !header.isEmpty() && !header.contains(field)) {
-      throw RowReader.noField(field, header);
-    }
-  }
-
-  private static Optional<Row> headerError(List<String> header) {
+    this.header = found.names();
+    this.rowsAboveHeader = found.row();
     Set<String> names = new HashSet<>();
     for (String name : header) {
-      if (RowReader.hasLoneSurrogate(name)) {
-        return Optional.of(new Refused(1, "the header is not UTF-8"));
+      if (RowText.hasLoneSurrogate(name)) {
+        throw CommandFailure.failed("the header is not UTF-8");
       }
-      if (!names.add(name)) {
-        return Optional.of(
-            new Refused(
-                1, "the CSV header has the column '" + name + "' twice, so no row is stored"));
+      if (!name.isEmpty() && !names.add(name)) {
+        throw CommandFailure.failed(
+            "the CSV header has the column '%s' twice, so no row is stored"
+                .formatted(TerminalEscapes.text(name)));
       }
     }
-    return Optional.empty();
   }
 
   @Override
   public Optional<Row> next() throws IOException {
-    if (headerError.isPresent()) {
-      Optional<Row> error = isErrorReported ? Optional.empty() : headerError;
-      isErrorReported = true;
-      return error;
+    if (!isHeaderRead && rowsAboveHeader == 0) {
+      isHeaderRead = true;
+      rows.nextValue();
     }
     long line = rows.getCurrentLocation().getLineNr();
     try {
-      return rows.hasNext() ? Optional.of(row(line, rows.next())) : Optional.empty();
+      if (!rows.hasNext()) {
+        return Optional.empty();
+      }
+      List<String> values = rows.next();
+      rowsAboveHeader -= isHeaderRead ? 0 : 1;
+      return Optional.of(
+          !isHeaderRead || CsvHeader.width(values) == 0 ? new Skipped(line) : row(line, values));
     } catch (RuntimeJsonMappingException malformed) {
-      return Optional.of(new Refused(line, "not CSV: " + reason(malformed)));
+      return Optional.of(refusal(line, "not CSV: " + reason(malformed)));
+    }
+  }
+
+  /** An unclosed quote takes the lines after it along, and each of them counts as a row. */
+  private Row refusal(long line, String reason) throws IOException {
+    boolean isAtNextRow;
+    do {
+      isAtNextRow = skipRestOfRow();
+    } while (!isAtNextRow);
+    JsonLocation end = rows.getCurrentLocation();
+    long last = Math.max(line, end.getLineNr() - (end.getColumnNr() <= 1 ? 1 : 0));
+    return last == line
+        ? new Refused(line, reason)
+        : new Refused(
+            line,
+            "%s; a quote that is not closed makes lines %d to %d one row"
+                .formatted(reason, line, last),
+            last - line + 1);
+  }
+
+  /** Returns false if the rest is malformed too. Each attempt consumes input. */
+  private boolean skipRestOfRow() throws IOException {
+    try {
+      rows.hasNextValue();
+      return true;
+    } catch (JsonProcessingException malformed) {
+      return false;
     }
   }
 
@@ -83,7 +104,8 @@ final class CsvRowReader implements RowReader {
   }
 
   private Row row(long line, List<String> values) {
-    if (values.size() != header.size()) {
+    if (values.size() < header.size()
+        || CsvHeader.width(values.subList(header.size(), values.size())) > 0) {
       return new Refused(
           line,
           values.size()
@@ -91,11 +113,14 @@ final class CsvRowReader implements RowReader {
               + header.size());
     }
     Map<String, String> object = new LinkedHashMap<>();
-    for (int i = 0; i < values.size(); i++) {
-      if (RowReader.hasLoneSurrogate(values.get(i))) {
+    for (int i = 0; i < header.size(); i++) {
+      if (RowText.hasLoneSurrogate(values.get(i))) {
         return new Refused(line, "not UTF-8");
       }
-      object.put(header.get(i), values.get(i));
+      boolean isEmptyColumn = header.get(i).isEmpty() && values.get(i).isEmpty();
+      if (!isEmptyColumn && object.put(header.get(i), values.get(i)) != null) {
+        return new Refused(line, "it has values in several columns without a name");
+      }
     }
     String key = object.getOrDefault(field, "");
     return key.isEmpty()

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import io.kringle.cli.load.JsonElements;
+import io.kringle.cli.load.RowText;
 import io.kringle.common.Bytes;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -13,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads JSON Lines, skipping blank lines. Each line is stored verbatim, since parsing and
- * formatting could change a number.
+ * Reads JSON Lines, skipping blank lines, or a JSON array. Each line is stored verbatim, since
+ * parsing and formatting could change a number.
  */
 final class JsonRowReader implements RowReader {
   /** A longer line is refused without being buffered. */
@@ -29,16 +31,42 @@ final class JsonRowReader implements RowReader {
   private final BufferedReader reader;
   private final String field;
   private final int maxLength;
+  private Optional<JsonElements> array = Optional.empty();
   private long line;
 
-  JsonRowReader(BufferedReader reader, String field) {
+  private JsonRowReader(BufferedReader reader, String field) {
     this.reader = reader;
     this.field = field;
     this.maxLength = field.isEmpty() ? MAX_SCAN_LINE_LENGTH : MAX_LINE_LENGTH;
   }
 
+  static JsonRowReader ofLines(BufferedReader reader, String field) {
+    return new JsonRowReader(reader, field);
+  }
+
+  static JsonRowReader ofArray(BufferedReader reader, String field) throws IOException {
+    JsonRowReader rows = new JsonRowReader(reader, field);
+    rows.array = Optional.of(new JsonElements(reader, rows.maxLength));
+    return rows;
+  }
+
   @Override
   public Optional<Row> next() throws IOException {
+    return array.isPresent() ? nextElement(array.get()) : nextLine();
+  }
+
+  private Optional<Row> nextElement(JsonElements elements) throws IOException {
+    Optional<JsonElements.Element> next = elements.next();
+    if (next.isEmpty()) {
+      return Optional.empty();
+    }
+    line = next.get().line();
+    Optional<String> problem = next.get().problem();
+    return Optional.of(
+        problem.isPresent() ? new Refused(line, problem.get()) : parse(next.get().text()));
+  }
+
+  private Optional<Row> nextLine() throws IOException {
     StringBuilder text = new StringBuilder();
     while (readLine(text)) {
       line++;
@@ -69,7 +97,7 @@ final class JsonRowReader implements RowReader {
   }
 
   private Row parse(String text) throws IOException {
-    if (RowReader.hasLoneSurrogate(text)) {
+    if (RowText.hasLoneSurrogate(text)) {
       return new Refused(line, "not UTF-8");
     }
     if (field.isEmpty()) {
@@ -91,9 +119,14 @@ final class JsonRowReader implements RowReader {
     int depth = 1;
     while (depth > 0) {
       JsonToken token = parser.nextToken();
+      if (depth == 1 && token.isStructStart() && field.equals(parser.currentName())) {
+        return new Refused(
+            line,
+            "the key field '" + field + "' must be text or a number, but is an object or array");
+      }
       depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
       boolean isText = token == JsonToken.FIELD_NAME || token == JsonToken.VALUE_STRING;
-      if (isText && RowReader.hasLoneSurrogate(parser.getText())) {
+      if (isText && RowText.hasLoneSurrogate(parser.getText())) {
         return new Refused(line, "contains an unpaired surrogate");
       }
       if (depth == 1 && token == JsonToken.FIELD_NAME) {

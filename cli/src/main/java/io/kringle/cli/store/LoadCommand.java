@@ -14,11 +14,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Loads a JSON Lines or CSV file into the store. */
+/** Loads a JSON or CSV file into the store. */
 @Command(
     name = "load",
     description = {
-      "Store every row of a file: JSON Lines, or CSV with a header line.",
+      "Store every row of a file: JSON Lines, a JSON array, or CSV with a header line.",
       "Without --key, the file must be the output of 'scan --json'. Each record is"
           + " stored with its exported value, content type and remaining time to live.",
       "With --key, each row is stored as JSON, with its key field as the key; JSON rows are stored "
@@ -75,7 +75,9 @@ public final class LoadCommand implements Callable<Integer> {
 
   private void store(RowReader.Row row, BulkLoader loader) throws InterruptedException {
     if (row instanceof RowReader.Refused refused) {
-      loader.refuse(refused.line(), refused.reason());
+      loader.refuse(refused.line(), refused.reason(), refused.rows());
+    } else if (row instanceof RowReader.Skipped) {
+      loader.skip();
     } else if (row instanceof RowReader.Keyless keylessRow) {
       keyless = keyless.or(() -> Optional.of(keylessRow.fields()));
       loader.refuse(keylessRow.line(), "the key field '" + field + "' is missing");

@@ -79,7 +79,7 @@ public final class ScanCommand implements Runnable {
       throw partial ? failure : PartialReads.withHint(failure);
     }
     if (!missing.isEmpty()) {
-      System.err.println("the scan is partial: " + PartialReads.describe(missing));
+      Terminal.note("the scan is partial: " + PartialReads.describe(missing));
     }
   }
 
@@ -119,7 +119,7 @@ public final class ScanCommand implements Runnable {
             entry.ttlMillis().ifPresent(millis -> json.put("ttlMillis", millis));
           });
     } else {
-      Terminal.printLine(TerminalEscapes.text(entry.key()) + "\t", value);
+      Terminal.printRow(TerminalEscapes.text(entry.key()) + "\t", value);
     }
   }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.kringle.cli.load.RowText;
 import io.kringle.common.Bytes;
 import java.io.IOException;
 import java.util.Base64;
@@ -61,7 +62,7 @@ final class ScanLines {
       return new RowReader.Refused(
           line, "expected 'key' and either 'value' or 'base64'; other rows need --key FIELD");
     }
-    if (fields.values().stream().anyMatch(RowReader::hasLoneSurrogate)) {
+    if (fields.values().stream().anyMatch(RowText::hasLoneSurrogate)) {
       return new RowReader.Refused(line, "contains an unpaired surrogate");
     }
     try {

@@ -87,7 +87,7 @@ public final class WatchCommand implements Callable<Integer> {
       value.ifPresent(bytes -> JsonValues.put(line, bytes));
       System.out.println(line);
     } else {
-      Terminal.printLine(
+      Terminal.printRow(
           entry.version() + "\t" + TerminalEscapes.text(entry.key()) + "\t",
           value.orElse(type.getBytes(StandardCharsets.UTF_8)));
     }

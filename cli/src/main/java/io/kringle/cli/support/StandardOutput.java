@@ -1,12 +1,15 @@
 package io.kringle.cli.support;
 
+import io.kringle.common.io.ControlCharacters;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Standard output that reports write errors, which a {@link PrintStream} swallows. The first failed
@@ -23,7 +26,19 @@ public final class StandardOutput extends OutputStream {
 
   /** Replaces {@link System#out}. */
   public static void install() {
-    System.setOut(print(new FileOutputStream(FileDescriptor.out)));
+    OutputStream out = new FileOutputStream(FileDescriptor.out);
+    System.setOut(print(Terminal.isOut() ? escaping(out) : out));
+  }
+
+  /** Keeps whatever a command prints from controlling the terminal. */
+  static OutputStream escaping(OutputStream terminal) {
+    return new FilterOutputStream(terminal) {
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        terminal.write(
+            ControlCharacters.escape(Arrays.copyOfRange(bytes, offset, offset + length), true));
+      }
+    };
   }
 
   /** Wraps a stream in a line-buffered {@link PrintStream}. */

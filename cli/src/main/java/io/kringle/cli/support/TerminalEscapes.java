@@ -1,5 +1,6 @@
 package io.kringle.cli.support;
 
+import io.kringle.common.io.ControlCharacters;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
@@ -9,37 +10,12 @@ public final class TerminalEscapes {
 
   /** Escapes control characters, line separators and backslashes reversibly, as Java does. */
   public static String text(String text) {
-    StringBuilder escaped = new StringBuilder();
-    text.codePoints().forEach(point -> append(escaped, point));
-    return escaped.toString();
+    return ControlCharacters.escape(text.replace("\\", "\\\\"));
   }
 
   /** Returns a further line with a name and its escaped value; nothing if the value is empty. */
   public static String field(String name, String value) {
     return value.isEmpty() ? "" : "\n" + name + ": " + text(value);
-  }
-
-  private static void append(StringBuilder escaped, int point) {
-    switch (point) {
-      case '\t' -> escaped.append("\\t");
-      case '\n' -> escaped.append("\\n");
-      case '\r' -> escaped.append("\\r");
-      case '\\' -> escaped.append("\\\\");
-      default -> {
-        if (breaksLines(point)) {
-          escaped.append(String.format(Locale.ROOT, "\\u%04x", point));
-        } else {
-          escaped.appendCodePoint(point);
-        }
-      }
-    }
-  }
-
-  private static boolean breaksLines(int point) {
-    int type = Character.getType(point);
-    return type == Character.CONTROL
-        || type == Character.LINE_SEPARATOR
-        || type == Character.PARAGRAPH_SEPARATOR;
   }
 
   /** Escapes each byte that is not printable ASCII, as in {@code \xff}. */

@@ -1,6 +1,5 @@
 package io.kringle.cli.tasks;
 
-import io.kringle.KringleQueue;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
@@ -9,13 +8,11 @@ import io.kringle.cli.load.LoadBatch;
 import io.kringle.cli.load.LoadRun;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.ProgressInputStream;
-import io.kringle.common.Bytes;
 import io.kringle.common.io.TextInput;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.tasks.http.TaskJson;
 import io.kringle.tasks.http.TaskPaths;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -23,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,7 +30,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "load",
     description = {
-      "Add a task to a queue for each line of a file, in the order of the file.",
+      "Add a task to a queue for each line of a file, in the order of the file. Blank lines are"
+          + " skipped. A file that is one JSON array of objects has a task for each object.",
       "Each task is added once, even if its request is retried. Lines that cannot be added are"
           + " reported with their numbers, and the command then exits 1."
     })
@@ -92,34 +91,16 @@ final class TaskLoadCommand implements Callable<Integer> {
   private void feed(InputStream in, BulkLoader loader) throws IOException, InterruptedException {
     Optional<LineDeduplicationKeys> byContent = unique.map(LineDeduplicationKeys::new);
     String load = UUID.randomUUID().toString();
-    long number = 1;
-    for (Optional<Bytes> line = next(in); line.isPresent(); line = next(in)) {
-      if (line.get().size() > KringleQueue.MAX_TASK_BYTES) {
-        loader.refuse(number, "longer than " + KringleQueue.MAX_TASK_BYTES + " bytes");
-      } else {
-        String key =
-            byContent.isPresent() ? byContent.get().next(line.get().array()) : load + " " + number;
-        loader.put(number, key, line.get());
-      }
-      number++;
-    }
-  }
-
-  /** Reads a line without its LF or CRLF. A line that is too long is truncated, but stays so. */
-  private static Optional<Bytes> next(InputStream in) throws IOException {
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    int each = in.read();
-    if (each < 0) {
-      return Optional.empty();
-    }
-    while (each >= 0 && each != '\n') {
-      int following = in.read();
-      boolean isTerminator = each == '\r' && following == '\n';
-      if (!isTerminator && line.size() <= KringleQueue.MAX_TASK_BYTES) {
-        line.write(each);
-      }
-      each = following;
-    }
-    return Optional.of(Bytes.of(line.toByteArray()));
+    AtomicLong count = new AtomicLong();
+    TaskFile.read(
+        in,
+        loader,
+        (line, task) ->
+            loader.put(
+                line,
+                byContent.isPresent()
+                    ? byContent.get().next(task.array())
+                    : load + " " + count.incrementAndGet(),
+                task));
   }
 }

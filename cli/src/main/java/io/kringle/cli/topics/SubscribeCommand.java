@@ -117,7 +117,7 @@ public final class SubscribeCommand implements Callable<Integer> {
     if (event.type().equals("subscribed")) {
       acknowledger.reset(event.as(TopicJson.Subscribed.class).answers().orElse(""));
       if (lastId.isPresent() && !event.id().isEmpty()) {
-        System.err.println("kringle: reconnected; resuming after message " + sequence(event));
+        Terminal.note("kringle: reconnected; resuming after message " + sequence(event));
       }
     } else if (node.json()) {
       node.printValue(event.bytes(), json -> describe(event, json));
@@ -145,13 +145,12 @@ public final class SubscribeCommand implements Callable<Integer> {
 
   private static void printText(EventStreamReader.Event event) {
     switch (event.type()) {
-      case "message", "binary", "anycast", "binary-anycast" ->
-          Terminal.printLine("", event.bytes());
+      case "message", "binary", "anycast", "binary-anycast" -> Terminal.printLine(event.bytes());
       case "missed" -> {
         TopicJson.Missed gap = event.as(TopicJson.Missed.class);
-        System.err.printf(
-            "kringle: missed %d messages starting at number %d: they are no longer retained%n",
-            gap.missed(), gap.from());
+        Terminal.note(
+            "kringle: missed %d messages starting at number %d: they are no longer retained"
+                .formatted(gap.missed(), gap.from()));
       }
       default -> {} // Sent by a newer node.
     }

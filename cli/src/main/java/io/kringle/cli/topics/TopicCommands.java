@@ -10,6 +10,7 @@ import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Plural;
+import io.kringle.cli.support.Terminal;
 import io.kringle.grpc.http.FloodPaths;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.pubsub.http.TopicJson;
@@ -108,9 +109,10 @@ public final class TopicCommands {
       result.replies().stream()
           .map(JsonBytes::of)
           .forEach(reply -> System.out.println(reply.value().or(reply::base64).orElse("")));
-      System.err.printf(
-          "%d of %d accepted, %d refused, %d unknown%n",
-          result.replies().size(), acceptors.get(), result.refused(), result.unknown());
+      Terminal.note(
+          "%d of %d accepted, %d refused, %d unknown"
+              .formatted(
+                  result.replies().size(), acceptors.get(), result.refused(), result.unknown()));
     }
     return result.replies().size() == acceptors.get() ? Exit.DONE : Exit.NOT_FOUND;
   }

@@ -8,6 +8,7 @@ import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.ReconnectingStream;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Terminal;
 import io.kringle.common.io.DaemonThreads;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.WorkJson;
@@ -162,7 +163,7 @@ public final class CommandWorker {
       if (streamEnded.getCount() > 0) {
         // If this request is lost, the first returned work has the same effect.
         var _ = client.delete(resultsPath).exchangeAsync();
-        System.err.println(
+        Terminal.note(
             "kringle: stopping; commands have " + DurationText.of(options.grace) + " to finish");
       }
       if (!streamEnded.await(options.grace.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -185,7 +186,7 @@ public final class CommandWorker {
         streamEnded = new CountDownLatch(1);
         heartbeats = Optional.of(Heartbeats.start(client, resultsPath, streamEnded));
         String activity = kind == Kind.CALLS ? "serving" : "working on";
-        System.err.println("kringle: " + activity + " '" + options.name + "' at " + client.base());
+        Terminal.note("kringle: " + activity + " '" + options.name + "' at " + client.base());
       }
       case "request", "task" -> {
         Input input = parser.apply(event);
@@ -255,7 +256,7 @@ public final class CommandWorker {
       FailureReport report = FailureReport.of(kind, failed);
       if (!report.isExpected()) {
         // The command's standard error has been printed already.
-        System.err.println(
+        Terminal.note(
             run.isCancelled()
                 ? "kringle: a command was terminated because its result is no longer awaited"
                     + " (timeout, cancellation or lost connection)"
@@ -277,7 +278,7 @@ public final class CommandWorker {
   private void outputTooLarge(String resultPath) {
     if (kind == Kind.CALLS) {
       String reason = "the command printed more than " + kind.maxOutput + " bytes";
-      System.err.println("kringle: " + reason);
+      Terminal.note("kringle: " + reason);
       sendFailure(resultPath, reason);
     } else {
       // Another attempt would repeat the command's effects, and most likely print as much.
@@ -285,7 +286,7 @@ public final class CommandWorker {
           "the command has finished, but its result cannot be kept: it printed more than "
               + kind.maxOutput
               + " bytes; redirect its standard output";
-      System.err.println("kringle: " + failure);
+      Terminal.note("kringle: " + failure);
       send(
           resultPath + FailureReport.FAILED + "&no-retry",
           failure.getBytes(StandardCharsets.UTF_8));
@@ -322,7 +323,7 @@ public final class CommandWorker {
   /** Reports a result that the node rejects, such as an oversized one, as a failure. */
   private void rejected(String path, String problem) {
     String reason = "the node rejected the output of the command: " + problem;
-    System.err.println("kringle: " + reason);
+    Terminal.note("kringle: " + reason);
     if (!path.endsWith(FailureReport.FAILED) && !path.endsWith("?returned")) {
       sendFailure(path.replaceFirst("\\?.*", ""), reason);
     }

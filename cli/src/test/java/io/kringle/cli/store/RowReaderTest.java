@@ -14,6 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RowReaderTest {
 
@@ -47,6 +48,68 @@ class RowReaderTest {
     assertThat(read("k,name\n1,\"a, \"\"b\"\"\"\n2,c\n"))
         .containsExactly(
             "2 1={\"k\":\"1\",\"name\":\"a, \\\"b\\\"\"}", "3 2={\"k\":\"2\",\"name\":\"c\"}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "k;name\r\n1;Ann\r\n2;\"B, b\"\r\n",
+        "k\tname\n1\tAnn\n2\tB, b",
+        "\tk\tname\n\t1\tAnn\n\t2\tB, b",
+        "k|name\r1|Ann\r2|B, b\r",
+        " k , name\n  1, \"Ann\" \n2 , \"B, b\"\n",
+        "k,name,,\n1,Ann,,\n2,\"B, b\"\n,,,\n\n  \n",
+        "k,,,name\n1,,,Ann\n\n2,,,\"B, b\"\n",
+        "Customers;\n;\nK;name\n1;Ann\n2;B, b\n",
+        "sep=;\nk;name\n1;Ann\n2;B, b\n",
+        "\"Customers,\nby k\",\nk,name\n1,Ann\n2,\"B, b\"\n",
+        "[{\"k\":\"1\",\"name\":\"Ann\"},{\"k\":\"2\",\"name\":\"B, b\"}]",
+        "\n[\n {\"k\": \"1\",\n  \"name\": \"Ann\"},\n {\"k\": \"2\", \"name\": \"B, b\"}\n]\n"
+      })
+  void fileAsPeopleSaveItGivesTheRecordsOfACleanOne(String content) throws IOException {
+    assertThat(read(content).stream().map(row -> row.split(" ", 2)[1]))
+        .filteredOn(row -> !row.equals("skipped"))
+        .containsExactly("1={\"k\":\"1\",\"name\":\"Ann\"}", "2={\"k\":\"2\",\"name\":\"B, b\"}");
+  }
+
+  @Test
+  void titleAndEmptyRowsAreCountedOnTheirLines() throws IOException {
+    assertThat(read("Title\n\nk,a\n\n1,\" x \"\n,\n"))
+        .containsExactly(
+            "1 skipped", "2 skipped", "4 skipped", "5 1={\"k\":\"1\",\"a\":\" x \"}", "6 skipped");
+  }
+
+  @Test
+  void valueThatEqualsTheKeyFieldIsNoHeader() {
+    assertThatThrownBy(() -> read("id;name\n1;k\n2;y\n"))
+        .hasMessage("no row has the key field 'k'; the fields are id, name");
+  }
+
+  @Test
+  void ambiguousHeaderNamesTheCause() {
+    assertThatThrownBy(() -> read("k,a;k\n")).hasMessageContaining("separator");
+  }
+
+  @Test
+  void unclosedQuoteAccountsForTheLinesThatItTakes() throws IOException {
+    assertThat(read("k,a\n1,\"x\n2,y\n3,z\n")).singleElement().asString().contains("lines 2 to 4");
+    assertThat(read("k,a\n1,\"x\n2,\"y\"\n3,z"))
+        .singleElement()
+        .asString()
+        .contains("lines 2 to 4");
+    assertThat(read("k,a\n1,\"x\n2,y\"!\n3,z\n"))
+        .satisfiesExactly(
+            first -> assertThat(first).contains("lines 2 to 3"),
+            second -> assertThat(second).startsWith("4 3="));
+  }
+
+  @Test
+  void arrayKeepsDigitsAndReportsWhereItBreaks() throws IOException {
+    assertThat(read("[{\"k\":1.10,\"a\":[1E400]},\n7,\n{\"k\":"))
+        .satisfiesExactly(
+            first -> assertThat(first).isEqualTo("1 1.10={\"k\":1.10,\"a\":[1E400]}"),
+            second -> assertThat(second).isEqualTo("2 refused: not a JSON object"),
+            third -> assertThat(third).startsWith("3 refused: not JSON, so the rest"));
   }
 
   @Test
@@ -121,8 +184,7 @@ class RowReaderTest {
         .containsExactly("1 refused: not UTF-8", "2 2={\"k\":2}");
     assertThat(read(latin1("k,v\n1,\u00fc\n2,b\n")))
         .containsExactly("2 refused: not UTF-8", "3 2={\"k\":\"2\",\"v\":\"b\"}");
-    assertThat(read(latin1("k,\u00fc\n1,2\n")))
-        .containsExactly("1 refused: the header is not UTF-8");
+    assertThatThrownBy(() -> read(latin1("k,\u00fc\n1,2\n"))).hasMessage("the header is not UTF-8");
   }
 
   @Test
@@ -132,8 +194,8 @@ class RowReaderTest {
 
   @Test
   void aHeaderThatNamesAColumnTwiceIsRefusedWithAllBelow() throws IOException {
-    assertThat(read("k,a,a\n1,2,3\n"))
-        .containsExactly("1 refused: the CSV header has the column 'a' twice, so no row is stored");
+    assertThatThrownBy(() -> read("k,a,a\n1,2,3\n"))
+        .hasMessage("the CSV header has the column 'a' twice, so no row is stored");
   }
 
   @Test
@@ -152,7 +214,7 @@ class RowReaderTest {
         .containsExactly(
             "1 keyless [a, b]",
             "2 keyless [k]",
-            "3 keyless [k]",
+            "3 refused: the key field 'k' must be text or a number, but is an object or array",
             "4 keyless [k]",
             "5 true={\"k\":true}");
     assertThat(read("k,a\n,1\n")).containsExactly("2 keyless [k, a]");
@@ -184,6 +246,9 @@ class RowReaderTest {
   private static String told(RowReader.Row row) {
     if (row instanceof RowReader.Valid good) {
       return good.key() + "=" + new String(good.value().array(), StandardCharsets.UTF_8);
+    }
+    if (row instanceof RowReader.Skipped) {
+      return "skipped";
     }
     return row instanceof RowReader.Refused refused
         ? "refused: " + refused.reason()

@@ -30,12 +30,15 @@ final class QueuedLogger extends LegacyAbstractLogger {
       @Nullable String pattern,
       Object @Nullable [] arguments,
       @Nullable Throwable thrown) {
-    String line = String.valueOf(MessageFormatter.basicArrayFormat(pattern, arguments));
+    // Any argument may be a user's text.
+    String line =
+        ControlCharacters.escape(
+            String.valueOf(MessageFormatter.basicArrayFormat(pattern, arguments)));
     long bytes = 2L * line.length();
     if (thrown != null) {
       bytes += EXCEPTION_BYTES + 2L * String.valueOf(thrown.getMessage()).length();
     }
-    queue.add(bytes, () -> write(level, line, thrown));
+    queue.add(bytes, () -> write(level, line, thrown == null ? null : EscapedException.of(thrown)));
   }
 
   private void write(Level level, String line, @Nullable Throwable thrown) {

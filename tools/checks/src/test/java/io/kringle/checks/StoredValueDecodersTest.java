@@ -26,7 +26,7 @@ final class StoredValueDecodersTest {
   private static final Map<String, String> REASONS =
       Map.of(
           "JacksonCodec", "is a codec, which CodecPayload calls",
-          "CsvRowReader", "reads only lists of strings",
+          "CsvHeader", "reads only lists of strings",
           "JsonSpan", "reads for JsonFormat, which catches it",
           "HttpJson", "reads only the records of the HTTP API",
           "RequestJson", "reads only the records of the HTTP API");

@@ -1,0 +1,78 @@
+package io.kringle.cli.load;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringWriter;
+import java.util.Optional;
+
+/** Reads the elements of a JSON array as the lines that JSON Lines would have, digits included. */
+public final class JsonElements {
+  private static final JsonFactory JSON = new JsonFactory();
+
+  private final JsonParser parser;
+  private final int maxLength;
+  private boolean hasFailed;
+
+  /** An element and the line on which it begins. With a problem, the text is meaningless. */
+  public record Element(long line, String text, Optional<String> problem) {}
+
+  /** Creates a reader that buffers little more than {@code maxLength} characters. */
+  public JsonElements(Reader reader, int maxLength) throws IOException {
+    parser = JSON.createParser(reader);
+    this.maxLength = maxLength;
+  }
+
+  /** Returns the next element. One that is malformed is the last, since no other can be found. */
+  public Optional<Element> next() throws IOException {
+    try {
+      return hasFailed || !findElement() ? Optional.empty() : Optional.of(copy());
+    } catch (JsonProcessingException malformed) {
+      hasFailed = true;
+      String problem =
+          "not JSON, so the rest of the array is not read: " + malformed.getOriginalMessage();
+      return Optional.of(
+          new Element(parser.currentLocation().getLineNr(), "", Optional.of(problem)));
+    }
+  }
+
+  private boolean findElement() throws IOException {
+    while (true) {
+      boolean isInArray = parser.getParsingContext().inArray();
+      JsonToken token = parser.nextToken();
+      if (token != (isInArray ? JsonToken.END_ARRAY : JsonToken.START_ARRAY)) {
+        return token != null;
+      }
+    }
+  }
+
+  private Element copy() throws IOException {
+    long line = parser.currentTokenLocation().getLineNr();
+    StringWriter text = new StringWriter();
+    try (JsonGenerator generator = JSON.createGenerator(text)) {
+      int depth = 0;
+      do {
+        JsonToken token = depth == 0 ? parser.currentToken() : parser.nextToken();
+        depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+        if (text.getBuffer().length() <= maxLength) {
+          copyToken(generator);
+        }
+      } while (depth > 0);
+    }
+    return text.getBuffer().length() > maxLength
+        ? new Element(line, "", Optional.of("longer than " + maxLength + " characters"))
+        : new Element(line, text.toString(), Optional.empty());
+  }
+
+  private void copyToken(JsonGenerator generator) throws IOException {
+    if (parser.currentToken().isNumeric()) {
+      generator.writeNumber(parser.getText());
+    } else {
+      generator.copyCurrentEvent(parser);
+    }
+  }
+}
