@@ -216,9 +216,11 @@ public final class RestoreCommand implements Callable<Integer> {
   private void report(BackupSummary summary, boolean wrotePages, long merged, BlobBackup blobs) {
     if (wrotePages) {
       node.print(summary, "restored " + summary.text());
-      if (!restoresTokens || !restoresSessions) {
-        Terminal.note(
-            "note: access tokens come back only with --tokens, and sessions only with --sessions");
+      if (!restoresTokens) {
+        Terminal.note("note: access tokens come back only with --tokens");
+      }
+      if (!restoresSessions) {
+        Terminal.note("note: sessions come back only with --sessions");
       }
       if (summary.omittedBlobs() > 0) {
         blobs.warnOfAll(

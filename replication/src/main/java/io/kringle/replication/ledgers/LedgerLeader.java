@@ -245,7 +245,7 @@ public final class LedgerLeader implements LeaderDuty {
     Optional<LedgerHead> head = latest.head(id).filter(found -> found.hasNext(items));
     if (ledger.isPresent() && head.isPresent()) {
       backlogs.dryRun(latest, id, head.get());
-      LedgerHead after = head.get().appended(0, replica.recoveries(), items, bytes);
+      LedgerHead after = head.get().appended(0, replica.ledgerEpoch(), items, bytes);
       ledger.get().trim(latest, after, head.get().last(), items > 0, before, replica.clock.now());
     }
   }
@@ -341,7 +341,7 @@ public final class LedgerLeader implements LeaderDuty {
             before.total(),
             payloads,
             upload);
-    LedgerHead head = before.appended(index, replica.recoveries(), count, size);
+    LedgerHead head = before.appended(index, replica.ledgerEpoch(), count, size);
     if (upload.isPresent()) {
       uploads.adopt(id, upload.get(), index, items.first());
     }

@@ -180,7 +180,9 @@ final class FoundingQuorum {
   /** Describes which seeds are waiting, which are missing, and what else delays the ring. */
   String progress() {
     if (member.isPresent()) {
-      return "the ring of " + member.get() + " expects a member at this address";
+      return "the ring of "
+          + member.get()
+          + " expects a member at this address; if that ring is gone for good, restart this node";
     }
     List<Endpoint> present =
         new ArrayList<>(waiting.voters().stream().map(Peer::endpoint).toList());

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /**
  * The facts that the kinds of data store about a whole key range (arc), beside its rows. Raft
  * carries them through splits, merges and snapshots. It asks only {@link #isClosed}, {@link
- * #recoveries}, {@link #epochs} and {@link #possibleLoss}, and changes them by {@link #mergedWith}
- * and {@link #recovered}.
+ * #recoveries}, {@link #ledgerEpoch}, {@link #epochs} and {@link #possibleLoss}, and changes them
+ * by {@link #mergedWith} and {@link #recovered}.
  *
  * <p>The first two components are a watermark over the deleted keys whose deletion markers
  * (tombstones) have been purged. So no version is reused, and a retried write that may have been
@@ -41,6 +41,14 @@ public record ArcMarks(
 
   /** Tells an operator why an arc {@link #isClosed}. */
   public static final String WHY_CLOSED = "closed until the restore from a backup is finished";
+
+  /** Formats 1 to 3 stay below this version, so their epochs do not change in an upgrade. */
+  private static final long FIRST_TIMED_VERSION = 1L << 48;
+
+  private static final int TICK_BITS = 21;
+
+  /** Leaves room for the recoveries. */
+  private static final int MAX_TICKS = Integer.MAX_VALUE - (1 << 24);
 
   /** Returns the marks of an empty arc whose versions and fencing tokens exceed these epochs. */
   public static ArcMarks startingAt(Epochs epochs) {
@@ -110,6 +118,17 @@ public record ArcMarks(
   /** Adds the recoveries that the arc has taken over with restored data to its own. */
   public int recoveries(int own) {
     return own + (restore.isPresent() ? restore.get().plan().recoveries() : 0);
+  }
+
+  /**
+   * Returns the epoch of the arc's ledgers. Two restores of one backup have the same recoveries,
+   * but give the same numbers to different items. So the epoch also follows the base of the
+   * versions, which follows the clock, by one in two seconds.
+   */
+  public int ledgerEpoch(int ownRecoveries) {
+    long base = Math.max(Math.max(restored().version(), reserved.version()), versionBase);
+    long ticks = (base - FIRST_TIMED_VERSION) >> TICK_BITS;
+    return recoveries(ownRecoveries) + Math.clamp(ticks, 0, MAX_TICKS);
   }
 
   /** Returns the highest epochs that the arc has reached, or that another has reserved. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.Epochs;
 import io.kringle.spi.RestorePlan;
+import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 /** How recoveries advance the versions of an arc. */
@@ -48,5 +50,24 @@ final class ArcMarksTest {
     ArcMarks last = ArcMarks.NONE.raisedBy(1, Long.MAX_VALUE - 1);
 
     assertThat(last.recovered(1).recovered(2).lastVersion(1)).isEqualTo(Long.MAX_VALUE);
+  }
+
+  private static ArcMarks restoredAfter(Duration age) {
+    Instant taken = Instant.parse("2027-01-01T00:00:00Z");
+    RestorePlan plan = RestorePlan.at(taken.plus(age), taken, RestorePlan.skipping(0, 1, 7, 0));
+    return ArcMarks.NONE.after(plan, RestoreMark.Step.CLOSE).after(plan, RestoreMark.Step.FINISH);
+  }
+
+  @Test
+  void eachRestoreOfOneBackupAndEachLossAfterItHasALaterLedgerEpoch() {
+    ArcMarks first = restoredAfter(Duration.ofSeconds(10));
+    ArcMarks second = restoredAfter(Duration.ofSeconds(15));
+    Epochs known = second.epochs(0);
+
+    assertThat(ArcMarks.NONE.recovered(1).ledgerEpoch(1)).isOne();
+    assertThat(second.ledgerEpoch(0)).isGreaterThan(first.ledgerEpoch(0));
+    assertThat(second.recovered(1).ledgerEpoch(1)).isGreaterThan(second.ledgerEpoch(0));
+    assertThat(ArcMarks.startingAt(known).ledgerEpoch(known.recoveries() + 1))
+        .isGreaterThan(second.ledgerEpoch(0));
   }
 }
