@@ -161,7 +161,18 @@ public final class SnapshotSender implements SnapshotTransfer, SnapshotTransfers
 
   @Override
   public boolean isOutdated() {
-    return stage != Stage.WAITING && (!replica.range().equals(arc) || index < replica.log.base());
+    return stage != Stage.WAITING
+        && (!replica.range().equals(arc) || index < replica.log.base() || isOfferSuperseded());
+  }
+
+  /**
+   * A node ignores an offer from a generation in which it was removed. After an old copy of a disk
+   * has repeated that generation, only the next one gets through.
+   */
+  private boolean isOfferSuperseded() {
+    return offer
+        .filter(it -> it.generation() < replica.configurations.applied().generation())
+        .isPresent();
   }
 
   @Override
