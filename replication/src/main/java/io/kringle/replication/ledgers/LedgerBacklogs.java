@@ -133,7 +133,9 @@ final class LedgerBacklogs {
   /** A position beyond the items that the ledger has kept would leave new ones unheld. */
   private Hold wanted(Ledgers.Hold hold, LedgerHead head) {
     long kept =
-        Math.min(head.last(), head.epochsIn(leader.replica.ledgerEpoch()).lastKeptOf(hold.epoch()));
+        Math.min(
+            head.last(),
+            head.epochsIn(LedgerLeader.epochOf(leader.replica)).lastKeptOf(hold.epoch()));
     long after = hold.after().map(position -> Math.min(position, kept)).orElse(Hold.RELEASED);
     return new Hold(hold.holder(), hold.generation(), after, leader.replica.clock.now());
   }

@@ -24,6 +24,7 @@ import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.OpId;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
@@ -245,7 +246,7 @@ public final class LedgerLeader implements LeaderDuty {
     Optional<LedgerHead> head = latest.head(id).filter(found -> found.hasNext(items));
     if (ledger.isPresent() && head.isPresent()) {
       backlogs.dryRun(latest, id, head.get());
-      LedgerHead after = head.get().appended(0, replica.ledgerEpoch(), items, bytes);
+      LedgerHead after = head.get().appended(0, epochOf(replica), items, bytes);
       ledger.get().trim(latest, after, head.get().last(), items > 0, before, replica.clock.now());
     }
   }
@@ -341,7 +342,7 @@ public final class LedgerLeader implements LeaderDuty {
             before.total(),
             payloads,
             upload);
-    LedgerHead head = before.appended(index, replica.ledgerEpoch(), count, size);
+    LedgerHead head = before.appended(index, epochOf(replica), count, size);
     if (upload.isPresent()) {
       uploads.adopt(id, upload.get(), index, items.first());
     }
@@ -552,5 +553,10 @@ public final class LedgerLeader implements LeaderDuty {
         done.accept(reply);
       }
     }
+  }
+
+  /** Returns the epoch in which the ledgers of an arc number their items. */
+  static int epochOf(Replica replica) {
+    return replica.marks().ledgerEpoch(RecoveryFence.recoveries(replica.generation()));
   }
 }

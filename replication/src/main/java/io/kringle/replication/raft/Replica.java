@@ -512,11 +512,6 @@ public final class Replica implements Journal.Writer {
     return marks().recoveries(RecoveryFence.recoveries(generation()));
   }
 
-  /** Returns the epoch in which the ledgers of this arc number their items. */
-  public int ledgerEpoch() {
-    return marks().ledgerEpoch(RecoveryFence.recoveries(generation()));
-  }
-
   /** Returns the highest epochs that this arc has reached, or that another has reserved. */
   public Epochs epochs() {
     return marks().epochs(RecoveryFence.recoveries(generation()));

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /**
  * The facts that the kinds of data store about a whole key range (arc), beside its rows. Raft
  * carries them through splits, merges and snapshots. It asks only {@link #isClosed}, {@link
- * #recoveries}, {@link #ledgerEpoch}, {@link #epochs} and {@link #possibleLoss}, and changes them
- * by {@link #mergedWith} and {@link #recovered}.
+ * #recoveries}, {@link #epochs} and {@link #possibleLoss}, and changes them by {@link #mergedWith}
+ * and {@link #recovered}.
  *
  * <p>The first two components are a watermark over the deleted keys whose deletion markers
  * (tombstones) have been purged. So no version is reused, and a retried write that may have been
