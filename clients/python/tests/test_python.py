@@ -341,7 +341,7 @@ def types_reach_the_blocking_client(ring: kringle.blocking.Client) -> tuple[int 
     return ring.map("m", int).get("k"), ring.service("s", int, str).call("k", 1)
 
 
-def test_reads_a_profile_as_the_command_does(tmp_path):
+def test_reads_a_profile_as_the_command_does(tmp_path: Path) -> None:
     source = Path(os.environ["KRINGLE_PROFILE"])
     for name in ("client.token", "ring.crt"):
         (tmp_path / name).write_text(source.with_name(name).read_text(), encoding="utf-8-sig", newline="\r\n")

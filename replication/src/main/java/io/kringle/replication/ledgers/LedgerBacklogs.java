@@ -134,8 +134,7 @@ final class LedgerBacklogs {
   private Hold wanted(Ledgers.Hold hold, LedgerHead head) {
     long kept =
         Math.min(
-            head.last(),
-            head.epochsIn(LedgerLeader.epochOf(leader.replica)).lastKeptOf(hold.epoch()));
+            head.last(), head.epochsIn(CurrentEpoch.of(leader.replica)).lastKeptOf(hold.epoch()));
     long after = hold.after().map(position -> Math.min(position, kept)).orElse(Hold.RELEASED);
     return new Hold(hold.holder(), hold.generation(), after, leader.replica.clock.now());
   }

@@ -24,7 +24,6 @@ import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.messages.stored.LedgerHead;
 import io.kringle.replication.messages.stored.LedgerItems;
 import io.kringle.replication.messages.stored.OpId;
-import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
@@ -246,7 +245,7 @@ public final class LedgerLeader implements LeaderDuty {
     Optional<LedgerHead> head = latest.head(id).filter(found -> found.hasNext(items));
     if (ledger.isPresent() && head.isPresent()) {
       backlogs.dryRun(latest, id, head.get());
-      LedgerHead after = head.get().appended(0, epochOf(replica), items, bytes);
+      LedgerHead after = head.get().appended(0, CurrentEpoch.of(replica), items, bytes);
       ledger.get().trim(latest, after, head.get().last(), items > 0, before, replica.clock.now());
     }
   }
@@ -342,7 +341,7 @@ public final class LedgerLeader implements LeaderDuty {
             before.total(),
             payloads,
             upload);
-    LedgerHead head = before.appended(index, epochOf(replica), count, size);
+    LedgerHead head = before.appended(index, CurrentEpoch.of(replica), count, size);
     if (upload.isPresent()) {
       uploads.adopt(id, upload.get(), index, items.first());
     }
@@ -553,10 +552,5 @@ public final class LedgerLeader implements LeaderDuty {
         done.accept(reply);
       }
     }
-  }
-
-  /** Returns the epoch in which the ledgers of an arc number their items. */
-  static int epochOf(Replica replica) {
-    return replica.marks().ledgerEpoch(RecoveryFence.recoveries(replica.generation()));
   }
 }

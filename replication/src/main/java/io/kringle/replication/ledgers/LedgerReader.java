@@ -121,7 +121,7 @@ public record LedgerReader(
     }
     LedgerPageBuilder page =
         new LedgerPageBuilder(
-            head, Math.min(after, head.last()), replica.clock.now(), LedgerLeader.epochOf(replica));
+            head, Math.min(after, head.last()), replica.clock.now(), CurrentEpoch.of(replica));
     while (page.wantsMore()) {
       Optional<LedgerItems> items = nextBatch(ledger, head, page);
       if (items.isEmpty()) {
@@ -162,7 +162,7 @@ public record LedgerReader(
       return Optional.empty();
     }
     LedgerPageBuilder page =
-        new LedgerPageBuilder(head, 0, replica.clock.now(), LedgerLeader.epochOf(replica));
+        new LedgerPageBuilder(head, 0, replica.clock.now(), CurrentEpoch.of(replica));
     long bytes = 0;
     int chunkBytes = 0;
     while (page.wantsMore() && page.build().items().isEmpty()) {
