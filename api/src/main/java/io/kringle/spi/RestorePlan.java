@@ -1,6 +1,7 @@
 package io.kringle.spi;
 
 import java.time.Instant;
+import java.util.OptionalLong;
 
 /**
  * Identifies one restore of a backup, and sets how far it advances record versions and fencing
@@ -23,6 +24,9 @@ public record RestorePlan(long backup, long versionBase, int recoveries) {
 
   /** An epoch of fencing tokens has this many bits, and lasts until the next recovery. */
   public static final int TOKEN_COUNT_BITS = 42;
+
+  /** Formats 1 to 3 stay below this version, so their epochs do not change in an upgrade. */
+  public static final long FIRST_TIMED_VERSION = 1L << 48;
 
   /** Numbers that count from here stay below 2^53, which JSON parsers read exactly, until 2162. */
   private static final Instant ORIGIN = Instant.parse("2020-01-01T00:00:00Z");
@@ -71,6 +75,22 @@ public record RestorePlan(long backup, long versionBase, int recoveries) {
     int recoveries =
         Math.max(least.recoveries + SKIPPED_EPOCHS, (int) (base >> TOKEN_COUNT_BITS) + 1);
     return new RestorePlan(least.backup, base, recoveries);
+  }
+
+  /**
+   * Returns the number at which a key range continues after a loss, if the range has been restored
+   * and the clock is ahead of it. A skip without the clock could overtake the next restore.
+   *
+   * @param known the highest number that the range is known to have started from
+   */
+  public static OptionalLong afterLoss(long known, Instant now) {
+    long base = numberAt(now);
+    return followsClock(known) && base > known ? OptionalLong.of(base) : OptionalLong.empty();
+  }
+
+  /** Returns whether a version is high enough to stem from the time of a restore. */
+  public static boolean followsClock(long version) {
+    return version >= FIRST_TIMED_VERSION;
   }
 
   /** Counts microseconds in the first half of each epoch, which leaves the second for writes. */

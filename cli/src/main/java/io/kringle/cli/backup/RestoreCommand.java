@@ -88,7 +88,8 @@ public final class RestoreCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Advance versions and fencing tokens by at least N epochs beyond the backup, up to 1024."
-              + " Only needed after a recovery of a newly restored ring. Default: 0.")
+              + " Only needed if the clock was wrong at an earlier restore or recovery. Default:"
+              + " 0.")
   private int epochs;
 
   @Option(

@@ -13,6 +13,7 @@ import io.kringle.KringleQueue;
 import io.kringle.KringleStore;
 import io.kringle.Lease;
 import io.kringle.Names;
+import io.kringle.RecoveryConsent;
 import io.kringle.Retention;
 import io.kringle.SagaState;
 import io.kringle.Schedule;
@@ -164,6 +165,46 @@ final class RestoreTest {
       assertThat(lease.token()).isGreaterThan(token).isLessThan(1L << 53);
       token = lease.token();
       earlier = restored;
+    }
+  }
+
+  @Test
+  void restoreExceedsARestoredRingThatHasSinceRecoveredFromALoss() throws IOException {
+    SimulatedRing<Kringle> original = ring(1);
+    original.node(0).store().put("report", "old").await();
+    byte[] file = backup(original);
+    SimulatedRing<Kringle> first = ring(3, SECOND, original);
+    new SimulatedEndpoint(first).restore(file);
+    first.run(MINUTE);
+    first.crash(0);
+    first.run(MINUTE);
+    Numbers lost = Numbers.next(first.node(1));
+    first.crashAndLoseDisk(1);
+    first.crashAndLoseDisk(2);
+    first.restart(0);
+    first.run(MINUTE);
+    for (var arc : first.node(0).describe().await().arcs()) {
+      first.node(0).recover(arc.number(), RecoveryConsent.LOSE_WRITES).await();
+    }
+    Numbers recovered = Numbers.next(first.node(0));
+
+    SimulatedRing<Kringle> second = ring(1, MINUTE, first);
+    new SimulatedEndpoint(second).restore(file);
+
+    recovered.assertExceed(lost);
+    Numbers.next(second.node(0)).assertExceed(recovered);
+  }
+
+  private record Numbers(long version, long token) {
+    static Numbers next(Kringle node) {
+      return new Numbers(
+          node.store().put("report", "new").await().version(),
+          node.leases().acquire("importer", SECOND, MINUTE).await().token());
+    }
+
+    void assertExceed(Numbers earlier) {
+      assertThat(version).as("version").isGreaterThan(earlier.version);
+      assertThat(token).as("token").isGreaterThan(earlier.token);
     }
   }
 

@@ -19,6 +19,7 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -212,7 +213,7 @@ public final class Recoveries {
     Configuration alone = replica.configuration().recovered(fence, node.self());
     replace(
         group,
-        replica.meta().recovered(alone),
+        replica.meta().recovered(alone, Optional.of(Instant.ofEpochMilli(node.world.wallClock()))),
         batch,
         true,
         result -> done.accept(result.map(stored -> found)));
@@ -237,7 +238,7 @@ public final class Recoveries {
             + " its replicas had lost their latest ones",
         group);
     node.world.report(replica.event("arc-resumed").with("index", replica.applied()));
-    ArcMeta meta = replica.meta().recovered(resumed);
+    ArcMeta meta = replica.meta().recovered(resumed, Optional.empty());
     if (replica.copied() >= replica.applied()) {
       meta =
           ArcMeta.keepingRecords(

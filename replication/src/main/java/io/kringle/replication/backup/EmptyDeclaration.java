@@ -17,6 +17,7 @@ import io.kringle.ring.Message;
 import io.kringle.routing.AskOptions;
 import io.kringle.spi.RestorePlan;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -66,12 +67,15 @@ record EmptyDeclaration(OperationClient client, Arc range, Consumer<Result<Arc>>
             result -> answered.accept(Result.ok(at)));
   }
 
-  private static Optional<RestorePlan> planAfter(Epochs known) {
+  private Optional<RestorePlan> planAfter(Epochs known) {
     if (known.version() > Ranges.MAX_NUMBER / 4
         || known.recoveries() > RecoveryFence.MAX_RECOVERIES - SKIPPED_RECOVERIES) {
       return Optional.empty();
     }
-    long base = RestorePlan.skipping(SKIPPED_VERSION_EPOCHS, 0, known.version(), 0).versionBase();
+    long base =
+        RestorePlan.afterLoss(known.version(), Instant.ofEpochMilli(client.node.world.wallClock()))
+            .orElse(
+                RestorePlan.skipping(SKIPPED_VERSION_EPOCHS, 0, known.version(), 0).versionBase());
     return Optional.of(new RestorePlan(0, base, known.recoveries() + SKIPPED_RECOVERIES));
   }
 

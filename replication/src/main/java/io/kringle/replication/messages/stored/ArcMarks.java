@@ -3,6 +3,7 @@ package io.kringle.replication.messages.stored;
 import io.kringle.replication.Epochs;
 import io.kringle.ring.Message;
 import io.kringle.spi.RestorePlan;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -42,9 +43,6 @@ public record ArcMarks(
   /** Tells an operator why an arc {@link #isClosed}. */
   public static final String WHY_CLOSED = "closed until the restore from a backup is finished";
 
-  /** Formats 1 to 3 stay below this version, so their epochs do not change in an upgrade. */
-  private static final long FIRST_TIMED_VERSION = 1L << 48;
-
   private static final int TICK_BITS = 21;
 
   /** Leaves room for the recoveries. */
@@ -52,7 +50,8 @@ public record ArcMarks(
 
   /** Returns the marks of an empty arc whose versions and fencing tokens exceed these epochs. */
   public static ArcMarks startingAt(Epochs epochs) {
-    return new ArcMarks(0, epochs.version(), Optional.empty(), epochs, false, 0, 0);
+    long base = epochs.version();
+    return new ArcMarks(0, base, Optional.empty(), epochs, false, base, 0);
   }
 
   /** Returns the marks after a tombstone is purged. */
@@ -71,10 +70,14 @@ public record ArcMarks(
    * Returns the marks after a recovery that starts a lineage at this generation. The lost writes
    * are unknown, so versions continue in the epoch after the highest that the arc knows of. That
    * includes an unfinished restore, because its last step may be among the lost writes.
+   *
+   * @param now where a restored arc continues {@linkplain RestorePlan#afterLoss instead}; empty if
+   *     several replicas must reach the same result
    */
-  public ArcMarks recovered(long generation) {
-    long restored = restore.map(mark -> mark.plan().versionBase()).orElse(0L);
-    long base = RestorePlan.nextEpoch(Math.max(epochs(0).version(), restored));
+  public ArcMarks recovered(long generation, Optional<Instant> now) {
+    long known = Math.max(epochs(0).version(), restored().version());
+    long next = RestorePlan.nextEpoch(known);
+    long base = now.map(time -> RestorePlan.afterLoss(known, time).orElse(next)).orElse(next);
     return new ArcMarks(
         purgedIndex, purgedVersion, restore, reserved, hasTransactions, base, generation);
   }
@@ -115,6 +118,11 @@ public record ArcMarks(
         .orElse(Epochs.NONE);
   }
 
+  /** Returns the start of the arc's numbers after its latest loss, if they follow the clock. */
+  public long timedBase() {
+    return RestorePlan.followsClock(versionBase) ? versionBase : 0;
+  }
+
   /** Adds the recoveries that the arc has taken over with restored data to its own. */
   public int recoveries(int own) {
     return own + (restore.isPresent() ? restore.get().plan().recoveries() : 0);
@@ -127,7 +135,7 @@ public record ArcMarks(
    */
   public int ledgerEpoch(int ownRecoveries) {
     long base = Math.max(Math.max(restored().version(), reserved.version()), versionBase);
-    long ticks = (base - FIRST_TIMED_VERSION) >> TICK_BITS;
+    long ticks = (base - RestorePlan.FIRST_TIMED_VERSION) >> TICK_BITS;
     return recoveries(ownRecoveries) + Math.clamp(ticks, 0, MAX_TICKS);
   }
 

@@ -3,6 +3,7 @@ package io.kringle.replication.messages.stored;
 import io.kringle.common.Ranges;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -66,9 +67,9 @@ public record ArcMeta(
    * that they differ from anything that other members commit. Record versions skip those that may
    * have been lost, and the marks report a possible loss.
    */
-  public ArcMeta recovered(Configuration alone) {
+  public ArcMeta recovered(Configuration alone, Optional<Instant> now) {
     long first = alone.generation();
-    return withEmptyLog(alone, first, first, splits, marks.recovered(first), time);
+    return withEmptyLog(alone, first, first, splits, marks.recovered(first, now), time);
   }
 
   /** Returns the metadata of an empty replica that waits for a snapshot. */

@@ -121,7 +121,12 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
         .filter(leader -> !leader.duty(CollectionLeader.class).collections.isClosed(collection))
         .map(leader -> leader.replica)
         .map(here ->
-            new LeaderTerm(here.arc, here.term(), here.recoveries(), here.marks().restored()));
+            new LeaderTerm(
+                here.arc,
+                here.term(),
+                here.recoveries(),
+                here.marks().restored(),
+                here.marks().timedBase()));
   }
 
   @Override

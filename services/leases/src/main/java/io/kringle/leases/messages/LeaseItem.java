@@ -225,6 +225,9 @@ public sealed interface LeaseItem extends Message {
             last < base ? base : nextEpoch(recoveries + 2).last + base % (1L << COUNT_BITS);
         return new TokenCounter(first, restored, true, 0, unknown).in(term);
       }
+      if (last < term.base()) {
+        return new TokenCounter(term.base(), term.recoveries(), true, 0, unknown);
+      }
       return recoveries == term.recoveries() ? this : nextEpoch(term.recoveries());
     }
 

@@ -43,6 +43,7 @@ final class LeaseTable {
 
   private final CollectionView view;
   private final TokenCharges tokens;
+  private final long base;
   private final FairShare shares = FairShare.ofStored(MAX_ITEMS, Long.MAX_VALUE);
   private final Map<String, LeaseItem> items = new HashMap<>();
 
@@ -61,6 +62,7 @@ final class LeaseTable {
   LeaseTable(CollectionView view, TokenCharges tokens, LeaderTerm term) {
     this.tokens = tokens;
     this.view = view;
+    this.base = term.base();
     view.all(LeaseItem.class, LeaseItem.PREFIX).forEach(found -> index(found.item()));
     // Every leader derives the same epoch, so it can wait for the next write of the counter.
     index(counter.in(term));
@@ -115,7 +117,7 @@ final class LeaseTable {
 
   /** Returns whether a lease can be renewed: it is neither revoked nor of an earlier epoch. */
   boolean isRenewable(StoredLease lease) {
-    return !lease.isRevoked() && counter.isCurrent(lease.token());
+    return !lease.isRevoked() && lease.token() > base && counter.isCurrent(lease.token());
   }
 
   long heapBytes() {
