@@ -68,7 +68,7 @@ public final class Workloads {
           "Send commands to durable entities under random faults. Check that each acknowledged"
               + " command, and its message or timer, takes effect once and in order.",
           WorkloadOption.ofFaultyRing(),
-          figures(List.of(), List.of(EntitiesDriver.PROVIDER)),
+          figures(EntitiesDriver.FIGURES, List.of(EntitiesDriver.PROVIDER)),
           Run.of(EntitiesDriver.PROVIDER)::run);
 
   private static final Workload LIFECYCLE =

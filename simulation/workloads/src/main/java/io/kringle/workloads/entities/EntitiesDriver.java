@@ -47,6 +47,12 @@ public final class EntitiesDriver implements Driver {
 
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
+  /** A flood takes as long as several other runs, so only one seed in this many has one. */
+  private static final int SEEDS_PER_FLOOD = 100;
+
+  /** The further figures of a run that has only entities. */
+  public static final List<Figure> FIGURES = List.of(KeyFlood.AT_QUOTA);
+
   public static final Provider PROVIDER = new Provider(FIGURE, EntitiesDriver::new);
 
   private final RingContext context;
@@ -55,6 +61,7 @@ public final class EntitiesDriver implements Driver {
   private final Set<String> keys = new TreeSet<>();
   private final Map<String, Journal> audited = new TreeMap<>();
   private final RepeatedCommands repeats;
+  private final Optional<KeyFlood> flood;
   private int bursts;
 
   /** Part of the names of the registers, because a restore takes them back in time. */
@@ -63,6 +70,11 @@ public final class EntitiesDriver implements Driver {
   private EntitiesDriver(RingContext context) {
     this.context = context;
     repeats = new RepeatedCommands(context);
+    flood =
+        Optional.of(new KeyFlood(context))
+            .filter(_ ->
+                !context.isLight()
+                    && context.config().seed() % SEEDS_PER_FLOOD == SEEDS_PER_FLOOD - 1);
   }
 
   /** About every second burst activates its entity. */
@@ -82,6 +94,7 @@ public final class EntitiesDriver implements Driver {
   public void act(Application node) {
     bursts++;
     repeats.act(node);
+    flood.ifPresent(keys -> keys.act(node));
     boolean isAccount = context.random().chance(0.4);
     String key =
         isAccount

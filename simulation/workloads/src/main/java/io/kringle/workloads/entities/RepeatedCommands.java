@@ -17,7 +17,7 @@ import java.util.List;
  */
 final class RepeatedCommands {
   /** The promised ten minutes, less a timeout and the drift of the clocks. */
-  private static final Duration WINDOW = Duration.ofMinutes(9);
+  static final Duration WINDOW = Duration.ofMinutes(9);
 
   private static final double REPEAT_CHANCE = 0.2;
 

@@ -2,7 +2,10 @@ package io.kringle.workloads.leases;
 
 import io.kringle.DetachedLease;
 import io.kringle.KringleException;
+import io.kringle.KringleFuture;
 import io.kringle.KringleLeases;
+import io.kringle.common.RequestKey;
+import io.kringle.leases.KeyedAcquisitions;
 import io.kringle.sim.fleet.Application;
 import io.kringle.sim.fleet.RingContext;
 import java.time.Duration;
@@ -31,12 +34,10 @@ record LeaseRequest(
     Consumer<KringleException> failed = failure -> done.accept(Optional.empty());
     if (isDetached) {
       long sentNanos = node.kringle().clock().nanos();
+      RequestKey key =
+          RequestKey.of("lease " + context.random().between(0, 1 << 30), "", new byte[0]);
       context.onOutcome(
-          isPool
-              ? leases.pool(name).acquireDetached(HOLDER, ttl, maxWait)
-              : leases.acquireDetached(name, HOLDER, ttl, maxWait),
-          lease -> new Renewals(lease, sentNanos).begin(done),
-          failed);
+          acquire(key, maxWait), lease -> new Renewals(lease, key, sentNanos).begin(done), failed);
     } else {
       context.onOutcome(
           isPool ? leases.pool(name).acquire(ttl, maxWait) : leases.acquire(name, ttl, maxWait),
@@ -50,13 +51,21 @@ record LeaseRequest(
     }
   }
 
+  private KringleFuture<DetachedLease> acquire(RequestKey key, Duration wait) {
+    return node.kringle()
+        .feature(KeyedAcquisitions.class)
+        .acquire(name, isPool, HOLDER, ttl, wait, key);
+  }
+
   /** Renews a detached lease until the belief in it ends. */
   private final class Renewals {
     private final DetachedLease lease;
+    private final RequestKey key;
     private long validUntilNanos;
 
-    Renewals(DetachedLease lease, long sentNanos) {
+    Renewals(DetachedLease lease, RequestKey key, long sentNanos) {
       this.lease = lease;
+      this.key = key;
       validUntilNanos = sentNanos + lease.validFor().toNanos();
     }
 
@@ -70,13 +79,7 @@ record LeaseRequest(
           () -> {
             Belief belief =
                 new Belief(
-                    node,
-                    lease.resource(),
-                    lease.token(),
-                    () -> nanosLeft() > 0,
-                    () ->
-                        context.onSuccess(
-                            node.kringle().leases().release(name, lease.token()), released -> {}));
+                    node, lease.resource(), lease.token(), () -> nanosLeft() > 0, this::release);
             node.after(ttl.dividedBy(4), () -> keep(belief));
             done.accept(Optional.of(belief).filter(Belief::isValid));
           };
@@ -85,6 +88,19 @@ record LeaseRequest(
       } else {
         renew(() -> true, believe);
       }
+    }
+
+    /** A late copy of the request must not take the lease again. A restore forgets its key. */
+    private void release() {
+      context.onSuccess(
+          node.kringle().leases().release(name, lease.token()),
+          _ -> {
+            if (!context.hasOperator()) {
+              context.onSuccess(
+                  acquire(key, Duration.ZERO),
+                  _ -> context.fail("the key of a released lease acquired " + name + " again"));
+            }
+          });
     }
 
     private void keep(Belief belief) {
