@@ -97,7 +97,7 @@
     <grpc.version>1.86.0</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <kryo.version>5.7.1</kryo.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -113,16 +113,16 @@
     <scala.version>2.13.18</scala.version>
     <bucket4j.version>8.24.0</bucket4j.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <boot3.version>3.5.16</boot3.version>
-    <spring.version>6.2.19</spring.version>
+    <boot.version>4.2.1</boot.version>
+    <spring.version>7.1.1</spring.version>
     <shedlock.version>7.12.0</shedlock.version>
-    <spring-session.version>3.5.7</spring-session.version>
-    <boot4.version>4.2.1</boot4.version>
+    <spring-session.version>4.2.0</spring-session.version>
 
     <!-- What it is tested with. -->
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
+    <jackson2.version>2.23.1</jackson2.version>
     <jqwik.version>1.9.3</jqwik.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <junit.version>6.1.3</junit.version>
@@ -419,11 +419,25 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <!-- Only tests use Jackson 2. -->
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson2.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <!-- Spring and Spring Session each ask for another version. -->
+      <dependency>
+        <groupId>commons-logging</groupId>
+        <artifactId>commons-logging</artifactId>
+        <version>1.4.0</version>
       </dependency>
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>
@@ -532,27 +546,27 @@
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter</artifactId>
-        <version>${boot3.version}</version>
+        <version>${boot.version}</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter-actuator</artifactId>
-        <version>${boot3.version}</version>
+        <version>${boot.version}</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-starter-web</artifactId>
-        <version>${boot3.version}</version>
+        <artifactId>spring-boot-starter-webmvc</artifactId>
+        <version>${boot.version}</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter-security</artifactId>
-        <version>${boot3.version}</version>
+        <version>${boot.version}</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter-validation</artifactId>
-        <version>${boot3.version}</version>
+        <version>${boot.version}</version>
       </dependency>
       <dependency>
         <groupId>org.springframework</groupId>
@@ -566,19 +580,13 @@
       </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
-        <artifactId>spring-boot-actuator</artifactId>
-        <version>${boot3.version}</version>
+        <artifactId>spring-boot-session</artifactId>
+        <version>${boot.version}</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-health</artifactId>
-        <version>${boot4.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>*</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-        </exclusions>
+        <version>${boot.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

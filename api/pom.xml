@@ -18,7 +18,7 @@
   <dependencies>
     <!-- Optional: only JacksonCodec names it, and no other type of the API leads to that class. -->
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <optional>true</optional>
     </dependency>

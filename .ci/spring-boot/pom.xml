@@ -3,7 +3,7 @@
   An application that embeds a node, and whose library versions Spring Boot's BOM overrides. It does not inherit from
   Kringle's pom. It aggregates Kringle's modules, so that Maven finds them without their being installed:
 
-    mvn -f .ci/spring-boot/pom.xml -pl . -am compile -Dspring-boot.version=4.2.1 -Dspring-boot.major=4
+    mvn -f .ci/spring-boot/pom.xml -pl . -am compile -Dspring-boot.version=4.2.1
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -113,23 +113,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- Boot 4 has its support for Spring Session in a module of its own. -->
-    <profile>
-      <id>boot4</id>
-      <activation>
-        <property>
-          <name>spring-boot.major</name>
-          <value>4</value>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-session</artifactId>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

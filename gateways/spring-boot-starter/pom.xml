@@ -14,7 +14,7 @@
   <artifactId>kringle-spring-boot-starter</artifactId>
 
   <name>Kringle Spring Boot starter</name>
-  <description>Runs a client, or with kringle-node a member, as a bean of a Spring Boot 3.5 or 4 application.</description>
+  <description>Runs a client, or with kringle-node a member, as a bean of a Spring Boot 4 application.</description>
 
   <properties>
     <spring.allowed>true</spring.allowed>
@@ -31,12 +31,6 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
-    <!-- The health classes of Boot 3 and of Boot 4. An application that has Actuator has one of the two. -->
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-actuator</artifactId>
-      <optional>true</optional>
-    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
@@ -50,6 +44,11 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-session</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -74,15 +73,8 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-web</artifactId>
+      <artifactId>spring-boot-starter-webmvc</artifactId>
       <optional>true</optional>
-      <exclusions>
-        <!-- Its Jackson modules would change the mappers of the tests. -->
-        <exclusion>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-starter-json</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>

@@ -29,7 +29,6 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-transport</artifactId>
     </dependency>
-    <!-- Brings the decoders too. Naming their artifact, which Netty 4.1 lacks, would mix both versions under Spring Boot 3. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>

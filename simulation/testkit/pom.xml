@@ -22,7 +22,7 @@
       <artifactId>kringle-ring</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <!-- Tests of real threads and processes wait with it; what only simulates does not. -->

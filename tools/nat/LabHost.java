@@ -1,6 +1,6 @@
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.KringleException;
@@ -73,10 +73,10 @@ public final class LabHost {
   }
 
   private CompletionStage<?> execute(JsonNode request) {
-    String name = request.get(1).asText();
-    String operation = request.get(2).asText();
-    String first = request.path(3).asText();
-    String second = request.path(4).asText();
+    String name = request.get(1).asString();
+    String operation = request.get(2).asString();
+    String first = request.path(3).asString();
+    String second = request.path(4).asString();
     Kringle node = nodes.get(name);
     return switch (operation) {
       case "admit" -> CompletableFuture.completedFuture(admit(name, request.get(3)));
@@ -125,14 +125,14 @@ public final class LabHost {
 
   /** Does the work of {@code kringle ring-key admit}, and returns the id of the node. */
   private String admit(String name, JsonNode options) {
-    Path data = Path.of(options.get("data").asText());
+    Path data = Path.of(options.get("data").asString());
     if (options.get("client").asBoolean()) {
-      return prepareClient(data, ringKey, options.get("id").asText().substring(0, 1));
+      return prepareClient(data, ringKey, options.get("id").asString().substring(0, 1));
     }
     RingKey.Admission admission =
         RingKey.Admission.of(
             SigningKey.publicKey(NodeKeyFile.readOrCreate(data).publicText()),
-            Optional.of(Id.ofHex(options.get("id").asText())),
+            Optional.of(Id.ofHex(options.get("id").asString())),
             name,
             Duration.ofDays(90));
     RingKey.Admitted admitted = ringKey.admit(admission, Instant.now());
@@ -189,7 +189,7 @@ public final class LabHost {
   private static void print(Object... fields) {
     try {
       System.out.println(JSON.writeValueAsString(Arrays.asList(fields)));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new UncheckedIOException(e);
     }
   }

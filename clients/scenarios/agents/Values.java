@@ -1,11 +1,11 @@
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
 import io.kringle.KringleMap;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The Java side of the scenario that compares values. It takes the keys and samples as JSON on its
@@ -29,17 +29,17 @@ public final class Values {
       ring.store().put("values-text-java", sample.text()).await();
       ring.store().put("values-bytes-java", sample.data()).await();
       for (JsonNode key : given.path("keys")) {
-        ring.store().map("values-java", Sample.class).put(key.asText(), sample).await();
+        ring.store().map("values-java", Sample.class).put(key.asString(), sample).await();
       }
       for (JsonNode writer : given.path("writers")) {
-        KringleMap<Sample> map = ring.store().map("values-" + writer.asText(), Sample.class);
+        KringleMap<Sample> map = ring.store().map("values-" + writer.asString(), Sample.class);
         List<Sample> samples = new ArrayList<>();
-        given.path("keys").forEach(key -> samples.add(map.get(key.asText()).await().orElseThrow()));
+        given.path("keys").forEach(key -> samples.add(map.get(key.asString()).await().orElseThrow()));
         read.add(
             List.of(
                 samples,
-                ring.store().get("values-text-" + writer.asText()).await().text().orElseThrow(),
-                ring.store().get("values-bytes-" + writer.asText()).await().value().orElseThrow()));
+                ring.store().get("values-text-" + writer.asString()).await().text().orElseThrow(),
+                ring.store().get("values-bytes-" + writer.asString()).await().value().orElseThrow()));
       }
     }
     json.writeValue(Path.of(arguments[1]).toFile(), read);

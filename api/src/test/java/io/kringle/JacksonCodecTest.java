@@ -5,12 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 final class JacksonCodecTest {
   private final JacksonCodec codec = JacksonCodec.of(new ObjectMapper());
@@ -42,11 +43,14 @@ final class JacksonCodecTest {
   @Test
   void theMapperDecidesAboutUnknownFields() throws IOException {
     byte[] json = "{\"name\":\"a\",\"age\":1}".getBytes(UTF_8);
-    ObjectMapper lenient =
-        new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    JacksonCodec strict =
+        JacksonCodec.of(
+            JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build());
 
-    assertThat(JacksonCodec.of(lenient).decode(json, Named.class)).isEqualTo(new Named("a"));
-    assertThatThrownBy(() -> codec.decode(json, Named.class)).hasMessageContaining("age");
+    assertThat(codec.decode(json, Named.class)).isEqualTo(new Named("a"));
+    assertThatThrownBy(() -> strict.decode(json, Named.class))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("age");
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.Kringle;
 import io.kringle.cli.client.EventStreamReader;
 import io.kringle.cli.client.NodeClient;
@@ -22,6 +21,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Messages arrive byte for byte over server-sent events, and are printed so. */
 @Tag("integration")

@@ -3,8 +3,6 @@ package io.kringle.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.Exit;
@@ -35,6 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** An operator looks at a process that has a disk, a certificate and a JSON log. */
 @Isolated("it looks at what commands print")
@@ -138,7 +138,7 @@ class OperatingANodeTest {
     JsonNode row = JSON.readTree(atNode("status --json").out()).at("/nodes/0");
     assertThat(row.path("storedBytes").asLong()).isPositive();
     assertThat(
-            Duration.between(Instant.now(), Instant.parse(row.path("certificateExpiry").asText()))
+            Duration.between(Instant.now(), Instant.parse(row.path("certificateExpiry").asString()))
                 .toDays())
         .isEqualTo(89);
   }
@@ -234,6 +234,6 @@ class OperatingANodeTest {
             .filter(each -> each.contains("node-started"))
             .findFirst()
             .orElseThrow();
-    assertThat(JSON.readTree(line).at("/fields/name").asText()).isEqualTo("oven");
+    assertThat(JSON.readTree(line).at("/fields/name").asString()).isEqualTo("oven");
   }
 }

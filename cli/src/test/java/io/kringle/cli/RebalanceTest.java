@@ -4,8 +4,6 @@ import static io.kringle.testkit.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.BlobOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
@@ -38,6 +36,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The command moves an embedded node that has neither seeds nor a data directory. */
 @Isolated("it looks at what commands print")
@@ -165,8 +165,8 @@ class RebalanceTest {
       assertThat(run(mover, "rebalance"))
           .contains("mover", "each record has only 2 replicas", "after 1 move: a node leads up");
       JsonNode move = new ObjectMapper().readTree(run(mover, "rebalance --json")).at("/moves/0");
-      assertThat(move.path("from").asText()).isEqualTo(mover.id());
-      String target = move.path("to").asText();
+      assertThat(move.path("from").asString()).isEqualTo(mover.id());
+      String target = move.path("to").asString();
 
       MoveService moves = second.feature(MoveService.class);
       Lease otherMove = third.leases().acquire(MoveService.LEASE, Await.LIMIT, Await.LIMIT).await();

@@ -2,8 +2,6 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import java.io.PrintWriter;
@@ -11,6 +9,8 @@ import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 final class SimBlobsCommandTest {
   private final StringWriter out = new StringWriter();
@@ -24,7 +24,7 @@ final class SimBlobsCommandTest {
   }
 
   @Test
-  void optionsHaveUnits() throws JsonProcessingException {
+  void optionsHaveUnits() throws JacksonException {
     assertThat(run("--nodes 4 --size 1.5MB --rate 500kB/s --poison 0.25 --seed 3 --json"))
         .isEqualTo(Exit.DONE);
     JsonNode report = CommandJson.MAPPER.readTree(out.toString());

@@ -2,7 +2,6 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Histories, written by the simulator and by others, and checked from a shell. */
 class SimCheckCommandTest {
@@ -73,7 +73,7 @@ class SimCheckCommandTest {
     out.getBuffer().setLength(0);
 
     assertThat(run("sim", "check", history.toString(), "--json")).isEqualTo(Exit.DONE);
-    assertThat(report().path("verdict").asText()).isEqualTo("linearizable");
+    assertThat(report().path("verdict").asString()).isEqualTo("linearizable");
     assertThat(report().path("runs").asInt()).isEqualTo(2);
     assertThat(report().path("operations").asLong())
         .isGreaterThan(100)
@@ -91,8 +91,8 @@ class SimCheckCommandTest {
     out.getBuffer().setLength(0);
 
     assertThat(run("sim", "check", file(history), "--json")).isEqualTo(Exit.FAILED);
-    assertThat(report().path("verdict").asText()).isEqualTo("broken");
-    assertThat(report().path("key").asText()).isEqualTo("k");
+    assertThat(report().path("verdict").asString()).isEqualTo("broken");
+    assertThat(report().path("key").asString()).isEqualTo("k");
     assertThat(report().path("ordered").asInt()).isEqualTo(2);
   }
 

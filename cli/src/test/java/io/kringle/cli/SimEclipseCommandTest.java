@@ -2,8 +2,6 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import java.io.PrintWriter;
@@ -14,6 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** The simulation of hostile nodes as it is called from a shell. */
 class SimEclipseCommandTest {
@@ -27,13 +27,13 @@ class SimEclipseCommandTest {
 
   private static List<String> names(JsonNode object) {
     List<String> names = new ArrayList<>();
-    object.fieldNames().forEachRemaining(names::add);
+    object.propertyNames().forEach(names::add);
     return names;
   }
 
   @Test
   @Tag("long")
-  void reportHasAllMetricsForBothRings() throws JsonProcessingException {
+  void reportHasAllMetricsForBothRings() throws JacksonException {
     String command = "sim eclipse --nodes 30 --lookups 20 --ids chosen --conduct misroute --json";
     assertThat(run(command)).as(err.toString()).isEqualTo(Exit.DONE);
     JsonNode report = CommandJson.MAPPER.readTree(out.toString());
@@ -69,7 +69,7 @@ class SimEclipseCommandTest {
             "messages",
             "virtual_s",
             "trace_hash");
-    assertThat(report.path("ids").asText()).isEqualTo("chosen");
+    assertThat(report.path("ids").asString()).isEqualTo("chosen");
     assertThat(report.path("defended").path("lookups").asInt()).isEqualTo(18);
     assertThat(report.path("defended").path("reached").asInt()).isEqualTo(18);
     assertThat(report.path("defended").path("crowded_lookups").asInt()).isEqualTo(2);

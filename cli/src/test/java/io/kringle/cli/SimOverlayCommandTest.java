@@ -2,8 +2,6 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import io.kringle.testkit.JvmNode;
@@ -20,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** The simulation of a ring as it is called from a shell. */
 class SimOverlayCommandTest {
@@ -33,22 +33,22 @@ class SimOverlayCommandTest {
         new PrintWriter(out, true), new PrintWriter(err, true), arguments.split(" "));
   }
 
-  private JsonNode json(String arguments) throws JsonProcessingException {
+  private JsonNode json(String arguments) throws JacksonException {
     out.getBuffer().setLength(0);
     assertThat(run(arguments)).as(err.toString()).isEqualTo(Exit.DONE);
     return lastLine(out.toString());
   }
 
-  private static JsonNode lastLine(String output) throws JsonProcessingException {
+  private static JsonNode lastLine(String output) throws JacksonException {
     List<String> lines = output.lines().toList();
     return CommandJson.MAPPER.readTree(lines.getLast());
   }
 
   @Test
-  void everyLookupArrivesAndReportHasAllMetrics() throws JsonProcessingException {
+  void everyLookupArrivesAndReportHasAllMetrics() throws JacksonException {
     JsonNode report = json(SMALL);
     List<String> names = new ArrayList<>();
-    report.fieldNames().forEachRemaining(names::add);
+    report.propertyNames().forEach(names::add);
     assertThat(names)
         .containsExactly(
             "nodes",
@@ -87,25 +87,25 @@ class SimOverlayCommandTest {
   @Test
   @Tag("long")
   void traceHashDependsOnlyOnSeedAcrossJvms(@TempDir Path directory) throws IOException {
-    String here = json(SMALL).path("trace_hash").asText();
+    String here = json(SMALL).path("trace_hash").asString();
     assertThat(here).matches("[0-9a-f]{16}");
-    assertThat(json(SMALL).path("trace_hash").asText()).isEqualTo(here);
-    assertThat(json(SMALL + " --seed 2").path("trace_hash").asText()).isNotEqualTo(here);
+    assertThat(json(SMALL).path("trace_hash").asString()).isEqualTo(here);
+    assertThat(json(SMALL + " --seed 2").path("trace_hash").asString()).isNotEqualTo(here);
     Process process =
         JvmNode.launch(directory.resolve("log"), Main.class.getName(), List.of(SMALL.split(" ")));
     String elsewhere = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(lastLine(elsewhere).path("trace_hash").asText()).isEqualTo(here);
+    assertThat(lastLine(elsewhere).path("trace_hash").asString()).isEqualTo(here);
   }
 
   @Test
   @Tag("long")
-  void lookupsArriveOverALossyNetwork() throws JsonProcessingException {
+  void lookupsArriveOverALossyNetwork() throws JacksonException {
     assertThat(json(SMALL + " --loss 0.02").path("lost").asInt()).isZero();
   }
 
   @Test
   @Tag("long")
-  void lookupsArriveUnderChurn() throws JsonProcessingException {
+  void lookupsArriveUnderChurn() throws JacksonException {
     JsonNode report =
         json("sim overlay --nodes 150 --lookups 1500 --duration 10m --session 60m --json");
     assertThat(report.path("lost").asInt()).isZero();
@@ -115,10 +115,10 @@ class SimOverlayCommandTest {
 
   @Test
   @Tag("long")
-  void tracesOneLookupOrOneNodeOnRequest() throws JsonProcessingException {
-    String hash = json(SMALL).path("trace_hash").asText();
+  void tracesOneLookupOrOneNodeOnRequest() throws JacksonException {
+    String hash = json(SMALL).path("trace_hash").asString();
     err.getBuffer().setLength(0);
-    assertThat(json(SMALL + " --trace-lookup 17").path("trace_hash").asText()).isEqualTo(hash);
+    assertThat(json(SMALL + " --trace-lookup 17").path("trace_hash").asString()).isEqualTo(hash);
     assertThat(err.toString().lines()).isNotEmpty().allMatch(line -> line.contains("Hop["));
     err.getBuffer().setLength(0);
     json(SMALL + " --trace-node node-3");
@@ -151,12 +151,12 @@ class SimOverlayCommandTest {
   }
 
   @Test
-  void sessionsOptionSelectsLifetimeDistribution() throws JsonProcessingException {
+  void sessionsOptionSelectsLifetimeDistribution() throws JacksonException {
     String arguments = "sim overlay --nodes 10 --lookups 20 --duration 2m --session 2m --json";
-    String exponential = json(arguments).path("trace_hash").asText();
-    assertThat(json(arguments + " --sessions exponential").path("trace_hash").asText())
+    String exponential = json(arguments).path("trace_hash").asString();
+    assertThat(json(arguments + " --sessions exponential").path("trace_hash").asString())
         .isEqualTo(exponential);
-    assertThat(json(arguments + " --sessions pareto").path("trace_hash").asText())
+    assertThat(json(arguments + " --sessions pareto").path("trace_hash").asString())
         .isNotEqualTo(exponential);
   }
 
@@ -180,7 +180,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
-  void singleNodeAnswersItsOwnLookups() throws JsonProcessingException {
+  void singleNodeAnswersItsOwnLookups() throws JacksonException {
     JsonNode report = json("sim overlay --nodes 1 --lookups 10 --duration 1s --json");
     assertThat(report.path("hops_max").asInt()).isZero();
     assertThat(report.path("messages").asInt()).isZero();

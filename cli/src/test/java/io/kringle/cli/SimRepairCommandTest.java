@@ -2,8 +2,6 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import java.io.PrintWriter;
@@ -14,6 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** The repair of a ring as it is called from a shell. */
 class SimRepairCommandTest {
@@ -25,7 +25,7 @@ class SimRepairCommandTest {
         new PrintWriter(out, true), new PrintWriter(err, true), arguments.split(" "));
   }
 
-  private JsonNode json(String arguments) throws JsonProcessingException {
+  private JsonNode json(String arguments) throws JacksonException {
     out.getBuffer().setLength(0);
     assertThat(run(arguments)).as(err.toString()).isEqualTo(Exit.DONE);
     List<String> lines = out.toString().lines().toList();
@@ -34,7 +34,7 @@ class SimRepairCommandTest {
 
   private static List<String> names(JsonNode report) {
     List<String> names = new ArrayList<>();
-    report.fieldNames().forEachRemaining(names::add);
+    report.propertyNames().forEach(names::add);
     return names;
   }
 
@@ -47,8 +47,7 @@ class SimRepairCommandTest {
         "crowd --crowd 5 | crowd,refused,join_ms_p50,join_ms_p99,join_ms_max",
       })
   @Tag("long")
-  void reportHasAllMetricsOfChosenFault(String fault, String figures)
-      throws JsonProcessingException {
+  void reportHasAllMetricsOfChosenFault(String fault, String figures) throws JacksonException {
     JsonNode report = json("sim repair --nodes 20 --seed 7 --json --fault " + fault);
     List<String> expected = new ArrayList<>(List.of("fault", "nodes", "seed"));
     expected.addAll(List.of(figures.split(",")));
@@ -62,21 +61,21 @@ class SimRepairCommandTest {
             "wall_s",
             "trace_hash"));
     assertThat(names(report)).isEqualTo(expected);
-    assertThat(fault).startsWith(report.path("fault").asText());
+    assertThat(fault).startsWith(report.path("fault").asString());
     assertThat(report.path("nodes").asInt()).isEqualTo(20);
     assertThat(report.path("seed").asInt()).isEqualTo(7);
     assertThat(report.path("agreed_after_s").asDouble()).isBetween(0.1, 60.0);
     assertThat(report.path("target_met").asBoolean()).isTrue();
     assertThat(report.path("violation").isNull()).isTrue();
-    assertThat(report.path("trace_hash").asText()).matches("[0-9a-f]{16}");
+    assertThat(report.path("trace_hash").asString()).matches("[0-9a-f]{16}");
   }
 
   @Test
-  void traceDependsOnlyOnSeed() throws JsonProcessingException {
+  void traceDependsOnlyOnSeed() throws JacksonException {
     String command = "sim repair --fault crowd --nodes 10 --crowd 5 --json --seed ";
-    String hash = json(command + 1).path("trace_hash").asText();
-    assertThat(json(command + 1).path("trace_hash").asText()).isEqualTo(hash);
-    assertThat(json(command + 2).path("trace_hash").asText()).isNotEqualTo(hash);
+    String hash = json(command + 1).path("trace_hash").asString();
+    assertThat(json(command + 1).path("trace_hash").asString()).isEqualTo(hash);
+    assertThat(json(command + 2).path("trace_hash").asString()).isNotEqualTo(hash);
   }
 
   @Test

@@ -2,8 +2,6 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import java.io.PrintWriter;
@@ -13,6 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** The simulation of a node's costs as it is called from a shell. */
 @Tag("long")
@@ -25,14 +25,14 @@ class SimScaleCommandTest {
         new PrintWriter(out, true), new PrintWriter(err, true), arguments.split(" "));
   }
 
-  private JsonNode json(String arguments) throws JsonProcessingException {
+  private JsonNode json(String arguments) throws JacksonException {
     out.getBuffer().setLength(0);
     assertThat(run(arguments)).as(err.toString()).isEqualTo(Exit.DONE);
     return CommandJson.MAPPER.readTree(out.toString());
   }
 
   @Test
-  void reportsTheCostsOfAllWorkUnderChurn() throws JsonProcessingException {
+  void reportsTheCostsOfAllWorkUnderChurn() throws JacksonException {
     JsonNode report = json("sim scale --nodes 12 --seed 1 --duration 25s --churn 15 --json");
     assertThat(report.path("replaced").asInt()).isPositive();
     assertThat(report.path("operations").asInt()).isGreaterThan(500);
@@ -47,11 +47,11 @@ class SimScaleCommandTest {
   }
 
   @Test
-  void traceDependsOnlyOnSeed() throws JsonProcessingException {
+  void traceDependsOnlyOnSeed() throws JacksonException {
     String command = "sim scale --nodes 5 --duration 1s --work records,watch --json --seed ";
-    String hash = json(command + 1).path("trace_hash").asText();
-    assertThat(json(command + 1).path("trace_hash").asText()).isEqualTo(hash);
-    assertThat(json(command + 2).path("trace_hash").asText()).isNotEqualTo(hash);
+    String hash = json(command + 1).path("trace_hash").asString();
+    assertThat(json(command + 1).path("trace_hash").asString()).isEqualTo(hash);
+    assertThat(json(command + 2).path("trace_hash").asString()).isNotEqualTo(hash);
   }
 
   @ParameterizedTest

@@ -2,8 +2,6 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import java.io.PrintWriter;
@@ -14,6 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** The exploration of the store as it is called from a shell. */
 class SimStoreCommandTest {
@@ -27,11 +27,11 @@ class SimStoreCommandTest {
 
   @Test
   @Tag("long")
-  void reportHasAllMetrics() throws JsonProcessingException {
+  void reportHasAllMetrics() throws JacksonException {
     assertThat(run("sim store --seeds 1..2 --nodes 3 --seconds 5 --json")).isEqualTo(Exit.DONE);
     JsonNode report = CommandJson.MAPPER.readTree(out.toString());
     List<String> names = new ArrayList<>();
-    report.fieldNames().forEachRemaining(names::add);
+    report.propertyNames().forEach(names::add);
     assertThat(names)
         .containsExactly(
             "runs",

@@ -2,8 +2,6 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import java.io.PrintWriter;
@@ -14,6 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** The simulation of topics on large rings as it is called from a shell. */
 class SimTreesCommandTest {
@@ -25,7 +25,7 @@ class SimTreesCommandTest {
         new PrintWriter(out, true), new PrintWriter(err, true), arguments.split(" "));
   }
 
-  private JsonNode json(String arguments) throws JsonProcessingException {
+  private JsonNode json(String arguments) throws JacksonException {
     out.getBuffer().setLength(0);
     assertThat(run(arguments)).as(err.toString()).isEqualTo(Exit.DONE);
     return CommandJson.MAPPER.readTree(out.toString());
@@ -33,10 +33,10 @@ class SimTreesCommandTest {
 
   @Test
   @Tag("long")
-  void reportHasAllMetrics() throws JsonProcessingException {
+  void reportHasAllMetrics() throws JacksonException {
     JsonNode report = json("sim trees --nodes 20 --topics 3 --messages 2 --json");
     List<String> names = new ArrayList<>();
-    report.fieldNames().forEachRemaining(names::add);
+    report.propertyNames().forEach(names::add);
     assertThat(names)
         .containsExactly(
             "nodes",
@@ -71,11 +71,11 @@ class SimTreesCommandTest {
 
   @Test
   @Tag("long")
-  void traceDependsOnlyOnSeed() throws JsonProcessingException {
+  void traceDependsOnlyOnSeed() throws JacksonException {
     String command = "sim trees --nodes 10 --messages 1 --json --seed ";
-    String hash = json(command + 1).path("trace_hash").asText();
-    assertThat(json(command + 1).path("trace_hash").asText()).isEqualTo(hash);
-    assertThat(json(command + 2).path("trace_hash").asText()).isNotEqualTo(hash);
+    String hash = json(command + 1).path("trace_hash").asString();
+    assertThat(json(command + 1).path("trace_hash").asString()).isEqualTo(hash);
+    assertThat(json(command + 2).path("trace_hash").asString()).isNotEqualTo(hash);
   }
 
   @Test

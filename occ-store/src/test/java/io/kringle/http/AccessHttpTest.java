@@ -3,8 +3,6 @@ package io.kringle.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.fixtures.GatewayFixture;
@@ -27,6 +25,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** What nodes that need tokens answer to callers with, without, and with the wrong one. */
 @Tag("long")
@@ -90,7 +91,7 @@ final class AccessHttpTest {
   private static JsonNode json(HttpResponse<String> response) {
     try {
       return new ObjectMapper().readTree(response.body());
-    } catch (IOException notJson) {
+    } catch (JacksonException notJson) {
       throw new AssertionError(response.body(), notJson);
     }
   }
@@ -105,7 +106,7 @@ final class AccessHttpTest {
   private static String token(String roles, String rest) {
     return create("{\"name\": \"test\", \"roles\": [" + roles + "]" + rest + "}")
         .path("token")
-        .asText();
+        .asString();
   }
 
   private static void assertUnauthorized(HttpResponse<String> response) {
@@ -143,7 +144,7 @@ final class AccessHttpTest {
           .returns(true, answer -> answer.statusCode() < 300);
       assertThat(status(token, node, "/v1/kv/shop/1")).isEqualTo(200);
       assertThat(status(token, node, "/v1/kv?prefix=shop/")).isEqualTo(200);
-      assertThat(json(send(by(token, node, "/v1/kv/other"))).path("detail").asText())
+      assertThat(json(send(by(token, node, "/v1/kv/other"))).path("detail").asString())
           .isEqualTo("the token 'test' permits keys that begin with 'shop/', not 'other'");
       for (String path :
           List.of("/v1/kv", "/v1/watch?prefix=sho", "/v1/ring", "/v1/tokens", "/metrics")) {
@@ -211,7 +212,7 @@ final class AccessHttpTest {
 
   @Test
   void tokenRecordsAreHiddenFromKeyValueApi() {
-    String id = create("{\"name\": \"seen\", \"roles\": [\"read\"]}").path("id").asText();
+    String id = create("{\"name\": \"seen\", \"roles\": [\"read\"]}").path("id").asString();
     String key = ".kringle/tokens/" + id;
 
     assertThat(Await.join(first.store().get(key)).isPresent()).isTrue();
@@ -245,13 +246,13 @@ final class AccessHttpTest {
   @Test
   void revocationRejectsTokenOnAllNodesAndClosesItsStreams() throws IOException {
     JsonNode made = create("{\"name\": \"brief\", \"roles\": [\"read\"]}");
-    String token = made.path("token").asText();
+    String token = made.path("token").asString();
     HttpResponse<InputStream> stream =
         Await.join(
             CLIENT.sendAsync(
                 by(token, second, "/v1/watch?prefix=x").build(), BodyHandlers.ofInputStream()));
     assertThat(stream.statusCode()).isEqualTo(200);
-    String path = "/v1/tokens/" + made.path("id").asText();
+    String path = "/v1/tokens/" + made.path("id").asString();
 
     assertThat(send(by(local, first, path).DELETE()).statusCode()).isEqualTo(204);
     assertUnauthorized(send(by(token, first, "/v1/kv/a")));
@@ -282,8 +283,7 @@ final class AccessHttpTest {
 
   @Test
   void healthProbesNeedNoTokenButHideDetailsWithoutOne() {
-    assertThat(json(send(at(first, "/livez"))).fieldNames())
-        .toIterable()
+    assertThat(json(send(at(first, "/livez"))).propertyNames())
         .containsExactly("status", "live", "ready");
     assertThat(send(at(first, "/readyz")).statusCode()).isLessThan(600);
     assertUnauthorized(send(at(first, "/healthz")));

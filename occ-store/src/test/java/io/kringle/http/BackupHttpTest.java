@@ -2,7 +2,6 @@ package io.kringle.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.fixtures.GatewayFixture;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -10,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The routes for backup and restore, on a ring that has data. */
 @Tag("integration")
@@ -32,7 +32,7 @@ final class BackupHttpTest extends GatewayFixture {
   void ringWithDataAcceptsBackupPageOnlyAsMerge() {
     put("/v1/kv/key", "old");
     JsonNode page = json(read(""));
-    byte[] content = Base64.getDecoder().decode(page.path("base64").asText());
+    byte[] content = Base64.getDecoder().decode(page.path("base64").asString());
     put("/v1/kv/key", "new");
 
     assertThat(page.has("next")).isFalse();

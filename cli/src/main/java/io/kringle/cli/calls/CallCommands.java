@@ -1,6 +1,5 @@
 package io.kringle.cli.calls;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.calls.http.CallPaths;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.EventStreamReader;
@@ -20,6 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Calls a service, or provides one by running a program for each request. */
 public final class CallCommands {

@@ -1,6 +1,5 @@
 package io.kringle.cli.client;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
@@ -18,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The options of every command that talks to a node: address, credentials and output format. */
 public final class ClientOptions {

@@ -1,6 +1,5 @@
 package io.kringle.cli.entities;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.DurationText;
 import io.kringle.EntityBacklog;
 import io.kringle.EntityType;
@@ -21,6 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Sends commands to entities, and lists, inspects and purges them. */
 @Command(

@@ -1,14 +1,17 @@
 package io.kringle.cli.load;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringWriter;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
 
 /** Reads the elements of a JSON array as the lines that JSON Lines would have, digits included. */
 public final class JsonElements {
@@ -22,8 +25,8 @@ public final class JsonElements {
   public record Element(long line, String text, Optional<String> problem) {}
 
   /** Creates a reader that buffers little more than {@code maxLength} characters. */
-  public JsonElements(Reader reader, int maxLength) throws IOException {
-    parser = JSON.createParser(reader);
+  public JsonElements(Reader reader, int maxLength) {
+    parser = JSON.createParser(ObjectReadContext.empty(), reader);
     this.maxLength = maxLength;
   }
 
@@ -31,7 +34,9 @@ public final class JsonElements {
   public Optional<Element> next() throws IOException {
     try {
       return hasFailed || !findElement() ? Optional.empty() : Optional.of(copy());
-    } catch (JsonProcessingException malformed) {
+    } catch (JacksonIOException unreadable) {
+      throw unreadable.getCause();
+    } catch (JacksonException malformed) {
       hasFailed = true;
       String problem =
           "not JSON, so the rest of the array is not read: " + malformed.getOriginalMessage();
@@ -40,9 +45,9 @@ public final class JsonElements {
     }
   }
 
-  private boolean findElement() throws IOException {
+  private boolean findElement() {
     while (true) {
-      boolean isInArray = parser.getParsingContext().inArray();
+      boolean isInArray = parser.streamReadContext().inArray();
       JsonToken token = parser.nextToken();
       if (token != (isInArray ? JsonToken.END_ARRAY : JsonToken.START_ARRAY)) {
         return token != null;
@@ -50,10 +55,10 @@ public final class JsonElements {
     }
   }
 
-  private Element copy() throws IOException {
+  private Element copy() {
     long line = parser.currentTokenLocation().getLineNr();
     StringWriter text = new StringWriter();
-    try (JsonGenerator generator = JSON.createGenerator(text)) {
+    try (JsonGenerator generator = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
       int depth = 0;
       do {
         JsonToken token = depth == 0 ? parser.currentToken() : parser.nextToken();
@@ -68,9 +73,9 @@ public final class JsonElements {
         : new Element(line, text.toString(), Optional.empty());
   }
 
-  private void copyToken(JsonGenerator generator) throws IOException {
+  private void copyToken(JsonGenerator generator) {
     if (parser.currentToken().isNumeric()) {
-      generator.writeNumber(parser.getText());
+      generator.writeNumber(parser.getString());
     } else {
       generator.copyCurrentEvent(parser);
     }

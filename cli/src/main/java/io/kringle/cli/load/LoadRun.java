@@ -1,6 +1,5 @@
 package io.kringle.cli.load;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeResponse;
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs a bulk load with a progress bar, and prints a summary even if the process is interrupted.

@@ -3,10 +3,10 @@ package io.kringle.cli.node;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.node.process.EventLine;
 import java.nio.charset.StandardCharsets;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Encodes each log message, including its stack trace, as one line with a JSON object. */
 final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {

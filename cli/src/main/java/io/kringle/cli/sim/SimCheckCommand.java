@@ -1,6 +1,5 @@
 package io.kringle.cli.sim;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
@@ -35,6 +34,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs {@code sim check}, which checks recorded histories for linearizability. */
 @Command(

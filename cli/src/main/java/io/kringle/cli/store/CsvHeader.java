@@ -1,11 +1,5 @@
 package io.kringle.cli.store;
 
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.RuntimeJsonMappingException;
-import com.fasterxml.jackson.dataformat.csv.CsvMapper;
-import com.fasterxml.jackson.dataformat.csv.CsvParser;
-import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import io.kringle.cli.support.CommandFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -16,6 +10,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.dataformat.csv.CsvFactory;
+import tools.jackson.dataformat.csv.CsvMapper;
+import tools.jackson.dataformat.csv.CsvReadFeature;
+import tools.jackson.dataformat.csv.CsvSchema;
 
 /**
  * The header of a CSV file: the first row that, with some usual separator, names the key column.
@@ -29,15 +30,12 @@ record CsvHeader(char separator, int row, List<String> names) {
   private static final int MAX_LINES = 50;
   private static final int MAX_CHARACTERS = 1 << 20;
   private static final CsvMapper CSV =
-      CsvMapper.builder()
-          .enable(CsvParser.Feature.WRAP_AS_ARRAY, CsvParser.Feature.TRIM_SPACES)
+      CsvMapper.builder(
+              CsvFactory.builder().streamReadConstraints(StreamReadConstraints.defaults()).build())
+          .enable(CsvReadFeature.WRAP_AS_ARRAY, CsvReadFeature.TRIM_SPACES)
           .build();
 
-  static {
-    CSV.getFactory().setStreamReadConstraints(StreamReadConstraints.defaults());
-  }
-
-  static MappingIterator<List<String>> rows(Reader reader, char separator) throws IOException {
+  static MappingIterator<List<String>> rows(Reader reader, char separator) {
     return CSV.readerForListOf(String.class)
         .with(CsvSchema.emptySchema().withColumnSeparator(separator))
         .readValues(reader);
@@ -82,14 +80,14 @@ record CsvHeader(char separator, int row, List<String> names) {
   }
 
   /** Returns the rows before the first malformed one, whose end may not have been read yet. */
-  private static List<List<String>> parse(CharSequence text, char separator) throws IOException {
+  private static List<List<String>> parse(CharSequence text, char separator) {
     List<List<String>> parsed = new ArrayList<>();
     try (MappingIterator<List<String>> rows = rows(new StringReader(text.toString()), separator)) {
       while (parsed.size() < MAX_LINES && rows.hasNext()) {
         parsed.add(rows.next());
       }
       return parsed;
-    } catch (RuntimeJsonMappingException malformed) {
+    } catch (JacksonException malformed) {
       return parsed;
     }
   }
@@ -118,7 +116,7 @@ record CsvHeader(char separator, int row, List<String> names) {
   }
 
   /** Returns what is most likely the header, for a message. */
-  private static List<String> widestRow(CharSequence text) throws IOException {
+  private static List<String> widestRow(CharSequence text) {
     List<List<String>> candidates = new ArrayList<>();
     for (char separator : SEPARATORS) {
       candidates.addAll(parse(text, separator));

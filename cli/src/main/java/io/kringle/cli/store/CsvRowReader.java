@@ -1,9 +1,5 @@
 package io.kringle.cli.store;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.RuntimeJsonMappingException;
 import io.kringle.cli.load.RowText;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
@@ -17,6 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.MappingIterator;
 
 /** Reads CSV (RFC 4180) with a {@link CsvHeader}. Each row becomes a JSON object of strings. */
 final class CsvRowReader implements RowReader {
@@ -55,7 +55,7 @@ final class CsvRowReader implements RowReader {
       isHeaderRead = true;
       rows.nextValue();
     }
-    long line = rows.getCurrentLocation().getLineNr();
+    long line = rows.currentLocation().getLineNr();
     try {
       if (!rows.hasNext()) {
         return Optional.empty();
@@ -64,8 +64,10 @@ final class CsvRowReader implements RowReader {
       rowsAboveHeader -= isHeaderRead ? 0 : 1;
       return Optional.of(
           !isHeaderRead || CsvHeader.width(values) == 0 ? new Skipped(line) : row(line, values));
-    } catch (RuntimeJsonMappingException malformed) {
-      return Optional.of(refusal(line, "not CSV: " + reason(malformed)));
+    } catch (JacksonIOException unreadable) {
+      throw unreadable.getCause();
+    } catch (JacksonException malformed) {
+      return Optional.of(refusal(line, "not CSV: " + malformed.getOriginalMessage()));
     }
   }
 
@@ -75,7 +77,7 @@ final class CsvRowReader implements RowReader {
     do {
       isAtNextRow = skipRestOfRow();
     } while (!isAtNextRow);
-    JsonLocation end = rows.getCurrentLocation();
+    TokenStreamLocation end = rows.currentLocation();
     long last = Math.max(line, end.getLineNr() - (end.getColumnNr() <= 1 ? 1 : 0));
     return last == line
         ? new Refused(line, reason)
@@ -91,16 +93,11 @@ final class CsvRowReader implements RowReader {
     try {
       rows.hasNextValue();
       return true;
-    } catch (JsonProcessingException malformed) {
+    } catch (JacksonIOException unreadable) {
+      throw unreadable.getCause();
+    } catch (JacksonException malformed) {
       return false;
     }
-  }
-
-  /** Returns the message without the source locations that Jackson adds. */
-  private static String reason(RuntimeJsonMappingException malformed) {
-    return malformed.getCause() instanceof JsonProcessingException cause
-        ? cause.getOriginalMessage()
-        : String.valueOf(malformed.getMessage());
   }
 
   private Row row(long line, List<String> values) {

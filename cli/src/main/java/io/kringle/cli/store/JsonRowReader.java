@@ -1,10 +1,5 @@
 package io.kringle.cli.store;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import io.kringle.cli.load.JsonElements;
 import io.kringle.cli.load.RowText;
 import io.kringle.common.Bytes;
@@ -13,6 +8,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Reads JSON Lines, skipping blank lines, or a JSON array. Each line is stored verbatim, since
@@ -44,7 +45,7 @@ final class JsonRowReader implements RowReader {
     return new JsonRowReader(reader, field);
   }
 
-  static JsonRowReader ofArray(BufferedReader reader, String field) throws IOException {
+  static JsonRowReader ofArray(BufferedReader reader, String field) {
     JsonRowReader rows = new JsonRowReader(reader, field);
     rows.array = Optional.of(new JsonElements(reader, rows.maxLength));
     return rows;
@@ -96,24 +97,24 @@ final class JsonRowReader implements RowReader {
     return true;
   }
 
-  private Row parse(String text) throws IOException {
+  private Row parse(String text) {
     if (RowText.hasLoneSurrogate(text)) {
       return new Refused(line, "not UTF-8");
     }
     if (field.isEmpty()) {
       return ScanLines.parse(line, text);
     }
-    try (JsonParser parser = STRICT.createParser(text)) {
+    try (JsonParser parser = STRICT.createParser(ObjectReadContext.empty(), text)) {
       return parser.nextToken() == JsonToken.START_OBJECT
           ? object(parser, text)
           : new Refused(line, "not a JSON object");
-    } catch (JsonProcessingException malformed) {
+    } catch (JacksonException malformed) {
       return new Refused(line, "not JSON: " + malformed.getOriginalMessage());
     }
   }
 
   /** Validates the whole object and extracts its key. */
-  private Row object(JsonParser parser, String text) throws IOException {
+  private Row object(JsonParser parser, String text) {
     List<String> fields = new ArrayList<>();
     Optional<String> key = Optional.empty();
     int depth = 1;
@@ -125,14 +126,14 @@ final class JsonRowReader implements RowReader {
             "the key field '" + field + "' must be text or a number, but is an object or array");
       }
       depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
-      boolean isText = token == JsonToken.FIELD_NAME || token == JsonToken.VALUE_STRING;
-      if (isText && RowText.hasLoneSurrogate(parser.getText())) {
+      boolean isText = token == JsonToken.PROPERTY_NAME || token == JsonToken.VALUE_STRING;
+      if (isText && RowText.hasLoneSurrogate(parser.getString())) {
         return new Refused(line, "contains an unpaired surrogate");
       }
-      if (depth == 1 && token == JsonToken.FIELD_NAME) {
+      if (depth == 1 && token == JsonToken.PROPERTY_NAME) {
         fields.add(parser.currentName());
       } else if (depth == 1 && token.isScalarValue() && field.equals(parser.currentName())) {
-        key = Optional.of(token == JsonToken.VALUE_NULL ? "" : parser.getText());
+        key = Optional.of(token == JsonToken.VALUE_NULL ? "" : parser.getString());
       }
     }
     if (parser.nextToken() != null) {

@@ -1,17 +1,17 @@
 package io.kringle.cli.store;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.kringle.cli.load.RowText;
 import io.kringle.common.Bytes;
-import java.io.IOException;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Parses the output of {@code scan --json}, so that the {@code load} command can store the same
@@ -27,27 +27,27 @@ final class ScanLines {
 
   private ScanLines() {}
 
-  static RowReader.Row parse(long line, String text) throws IOException {
+  static RowReader.Row parse(long line, String text) {
     Map<String, String> fields = new HashMap<>();
-    try (JsonParser parser = JSON.createParser(text.toCharArray())) {
+    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), text.toCharArray())) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         return new RowReader.Refused(line, "not a JSON object; CSV needs --key FIELD");
       }
-      while (parser.nextToken() == JsonToken.FIELD_NAME) {
+      while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
         fields.put(parser.currentName(), nextValue(parser, text));
       }
       return parser.nextToken() == null
           ? record(line, fields)
           : new RowReader.Refused(line, "more than one object on the line");
-    } catch (JsonProcessingException malformed) {
+    } catch (JacksonException malformed) {
       return new RowReader.Refused(line, "not JSON; CSV needs --key FIELD");
     }
   }
 
   /** Returns the content of a string, and any other value as it is written. */
-  private static String nextValue(JsonParser parser, String text) throws IOException {
+  private static String nextValue(JsonParser parser, String text) {
     if (!parser.nextToken().isStructStart()) {
-      return parser.getText();
+      return parser.getString();
     }
     int start = (int) parser.currentTokenLocation().getCharOffset();
     parser.skipChildren();

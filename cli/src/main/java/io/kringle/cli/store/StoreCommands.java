@@ -1,6 +1,5 @@
 package io.kringle.cli.store;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.DeletedPage;
 import io.kringle.DurationText;
 import io.kringle.ScanOptions;
@@ -26,6 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads, writes, deletes and counts the records of the key-value store. */
 public final class StoreCommands {

@@ -1,6 +1,5 @@
 package io.kringle.cli.store;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.EventStreamReader;
 import io.kringle.cli.client.NodeClient;
@@ -19,6 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prints the current values of keys and then each change, also across restarts of the node. */
 @Command(

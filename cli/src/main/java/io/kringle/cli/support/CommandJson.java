@@ -1,6 +1,6 @@
 package io.kringle.cli.support;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 
 /** Holds the mapper for JSON output, so that a command that prints no JSON never loads Jackson. */
 public final class CommandJson {

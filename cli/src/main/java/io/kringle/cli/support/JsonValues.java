@@ -1,18 +1,13 @@
 package io.kringle.cli.support;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.kringle.http.model.JsonBytes;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /** Embeds arbitrary bytes in the JSON that commands print. */
 public final class JsonValues {
-  private static final ObjectReader STRICT =
-      CommandJson.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-
   private JsonValues() {}
 
   /**
@@ -34,12 +29,12 @@ public final class JsonValues {
   private static boolean isJson(String text) {
     boolean isOneLine = text.indexOf('\n') < 0 && text.indexOf('\r') < 0;
     try {
-      JsonNode parsed = STRICT.readTree(text);
+      JsonNode parsed = CommandJson.MAPPER.readTree(text);
       return isOneLine
           && text.equals(text.strip())
           && !parsed.isMissingNode()
-          && !parsed.isTextual();
-    } catch (JsonProcessingException notJson) {
+          && !parsed.isString();
+    } catch (JacksonException notJson) {
       return false;
     }
   }

@@ -1,7 +1,5 @@
 package io.kringle.cli.topics;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.kringle.MissedMessages;
 import io.kringle.MissedMessagesException;
 import io.kringle.cli.client.ClientOptions;
@@ -21,6 +19,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /** Prints the messages of a topic, also across restarts of the node. */
 @Command(

@@ -3,8 +3,6 @@ package io.kringle.cli.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.kringle.cli.client.NodeClient;
@@ -32,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 
 /** The loader with a node that answers as the test says. */
 @Tag("long")
@@ -79,8 +79,8 @@ class BulkLoaderTest {
     for (JsonNode put : CommandJson.MAPPER.readTree(exchange.getRequestBody()).path("operations")) {
       int verdict = status.applyAsInt(rows.incrementAndGet());
       if (verdict == 200) {
-        order.add(put.path("value").asText());
-        stored.put(put.path("put").asText(), put.path("value").asText());
+        order.add(put.path("value").asString());
+        stored.put(put.path("put").asString(), put.path("value").asString());
       }
       isAnswered &= verdict != 0;
       results.addObject().put("status", verdict).put("detail", "as the test says");

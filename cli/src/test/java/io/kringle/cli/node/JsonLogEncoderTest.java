@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.node.process.EventLine;
 import io.kringle.ring.Event;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A log message is one line of JSON, whatever a peer or an exception puts into it. */
 class JsonLogEncoderTest {
@@ -30,8 +30,9 @@ class JsonLogEncoderTest {
 
     assertThat(line).endsWith("\n").hasLineCount(1);
     JsonNode json = new ObjectMapper().readTree(line);
-    assertThat(json.path("event").asText()).isEqualTo("refused");
-    assertThat(json.path("fields")).extracting(JsonNode::asText).containsExactly(hostile, "h:1");
-    assertThat(json.path("exception").asText()).contains("\tat ", "Caused by: java.io.IOException");
+    assertThat(json.path("event").asString()).isEqualTo("refused");
+    assertThat(json.path("fields")).extracting(JsonNode::asString).containsExactly(hostile, "h:1");
+    assertThat(json.path("exception").asString())
+        .contains("\tat ", "Caused by: java.io.IOException");
   }
 }

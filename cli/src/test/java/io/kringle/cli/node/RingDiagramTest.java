@@ -4,11 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.ArcRecovery;
 import io.kringle.KeyLocation;
 import io.kringle.cli.Golden;
@@ -18,21 +13,28 @@ import io.kringle.http.model.RingJson;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class RingDiagramTest {
   /** Reads an omitted list as an empty one, to keep the examples short. */
-  private static final ObjectMapper MAPPER = HttpJson.MAPPER.copy();
-
-  static {
-    MAPPER.configOverride(List.class).setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY));
-  }
+  private static final ObjectMapper MAPPER =
+      HttpJson.MAPPER
+          .rebuild()
+          .withConfigOverride(
+              List.class,
+              lists -> lists.setNullHandling(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
+          .build();
 
   private static String draw(JsonNode ring) {
     return RingDiagram.of(MAPPER.convertValue(ring, RingJson.Ring.class));
   }
 
   @Test
-  void drawsEachNodeAtItsIdWithItsOwnedRange() throws JsonProcessingException {
+  void drawsEachNodeAtItsIdWithItsOwnedRange() throws JacksonException {
     String picture =
         draw(
             MAPPER.readTree(
@@ -59,7 +61,7 @@ class RingDiagramTest {
   }
 
   @Test
-  void listsArcsBelowNodes() throws JsonProcessingException {
+  void listsArcsBelowNodes() throws JacksonException {
     String picture =
         draw(
             MAPPER.readTree(
@@ -172,16 +174,16 @@ class RingDiagramTest {
             + "\n";
 
     Golden.check("arc.txt", text);
-    ObjectNode setAside = found.<ObjectNode>deepCopy().put("recovered", true);
+    ObjectNode setAside = ((ObjectNode) found.deepCopy()).put("recovered", true);
     ObjectNode whole = (ObjectNode) setAside.at("/continued/0");
-    whole.put("from", found.at("/arc/from").asText()).put("to", found.at("/arc/to").asText());
+    whole.put("from", found.at("/arc/from").asString()).put("to", found.at("/arc/to").asString());
     assertThat(ArcRecoverCommand.format(MAPPER.convertValue(setAside, ArcRecovery.class)))
         .contains("this replica is set aside");
     assertThat(text.lines()).allMatch(line -> line.length() <= LineWrapper.WIDTH);
   }
 
   @Test
-  void notesWhenSomeNodesDidNotRespond() throws JsonProcessingException {
+  void notesWhenSomeNodesDidNotRespond() throws JacksonException {
     assertThat(draw(MAPPER.readTree("{\"nodes\": [], \"partial\": true}")))
         .endsWith("0 nodes; some nodes did not respond");
   }

@@ -2,7 +2,6 @@ package io.kringle.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Kringle;
 import io.kringle.fixtures.GatewayFixture;
 import java.net.URI;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The files of the web console. What they do in a browser is tested in {@code tools/browser}. */
 @Tag("integration")
@@ -61,6 +61,6 @@ final class ConsoleHttpTest extends GatewayFixture {
     JsonNode caller = json(get("/v1/whoami"));
 
     assertThat(caller.path("open").asBoolean()).isTrue();
-    assertThat(caller.path("roles")).extracting(JsonNode::asText).contains("admin");
+    assertThat(caller.path("roles")).extracting(JsonNode::asString).contains("admin");
   }
 }

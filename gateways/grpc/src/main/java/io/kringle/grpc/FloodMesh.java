@@ -1,18 +1,18 @@
 package io.kringle.grpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.Kringle;
 import io.kringle.KringleFuture;
 import io.kringle.KringleTopics;
 import io.kringle.PublishResult;
 import io.kringle.TopicMessage;
 import io.kringle.TopicSubscription;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Consumer;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Sends and receives the messages of the flooding mesh to which a ring is connected over gRPC.
@@ -71,16 +71,16 @@ public final class FloodMesh {
   public static Optional<Flood> parse(TopicMessage message) {
     try {
       JsonNode json = JSON.readTree(message.payload());
-      if (!json.path("message").isTextual()) {
+      if (!json.path("message").isString()) {
         return Optional.empty();
       }
       return Optional.of(
           new Flood(
-              json.path("source").asText(""),
-              json.path("uid").asText(""),
-              json.path("message").asText(),
+              json.path("source").asString(""),
+              json.path("uid").asString(""),
+              json.path("message").asString(),
               Optional.of(json.path("ttl")).filter(JsonNode::isNumber).map(JsonNode::asLong)));
-    } catch (IOException | IllegalArgumentException notAFlood) {
+    } catch (JacksonException | IllegalArgumentException notAFlood) {
       return Optional.empty();
     }
   }

@@ -2,8 +2,6 @@ package io.kringle.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
 import io.kringle.testkit.Await;
 import java.io.IOException;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The gateway's own routes, on a node without features. */
 @Tag("integration")
@@ -68,10 +68,10 @@ final class NodeRoutesTest {
 
   @Test
   void theRingAndTheLeaderOfAKeyAreReported() throws IOException {
-    assertThat(get("/v1/ring").path("id").asText()).isEqualTo(node.id());
-    assertThat(get("/v1/ring/nodes").at("/nodes/0/state").asText()).isEqualTo("up");
-    assertThat(get("/v1/locate/a%2Fb").path("key").asText()).isEqualTo("a/b");
-    assertThat(get("/v1/locate/a").path("leader").asText()).isEqualTo(node.id());
+    assertThat(get("/v1/ring").path("id").asString()).isEqualTo(node.id());
+    assertThat(get("/v1/ring/nodes").at("/nodes/0/state").asString()).isEqualTo("up");
+    assertThat(get("/v1/locate/a%2Fb").path("key").asString()).isEqualTo("a/b");
+    assertThat(get("/v1/locate/a").path("leader").asString()).isEqualTo(node.id());
   }
 
   @Test
@@ -90,10 +90,10 @@ final class NodeRoutesTest {
       Await.await().until(() -> get("/v1/ring/clients").path("total").asInt() == 2);
 
       JsonNode page = get("/v1/ring/clients?limit=1");
-      assertThat(page.path("clients").findValuesAsText("id")).containsExactly(first.id());
+      assertThat(page.path("clients").findValuesAsString("id")).containsExactly(first.id());
       assertThat(page.at("/groups/0/count").asInt()).isEqualTo(2);
-      JsonNode last = get("/v1/ring/clients?limit=1&after=" + page.path("next").asText());
-      assertThat(last.path("clients").findValuesAsText("id")).containsExactly(second.id());
+      JsonNode last = get("/v1/ring/clients?limit=1&after=" + page.path("next").asString());
+      assertThat(last.path("clients").findValuesAsString("id")).containsExactly(second.id());
       assertThat(last.has("next")).isFalse();
       assertThat(get("/v1/ring/clients?credential=shop").path("clients")).isEmpty();
     }
@@ -105,8 +105,7 @@ final class NodeRoutesTest {
 
   @Test
   void theOpenApiDocumentHasOnlyTheRoutesOnTheClassPath() throws IOException {
-    assertThat(get("/v1/openapi.json").path("paths").fieldNames())
-        .toIterable()
+    assertThat(get("/v1/openapi.json").path("paths").propertyNames())
         .contains("/v1/ring", "/v1/tokens")
         .noneMatch(path -> path.startsWith("/v1/kv"));
   }

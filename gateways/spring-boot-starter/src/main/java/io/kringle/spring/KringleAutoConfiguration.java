@@ -1,6 +1,5 @@
 package io.kringle.spring;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.EntityDefinition;
 import io.kringle.JacksonCodec;
 import io.kringle.Kringle;
@@ -37,7 +36,6 @@ public final class KringleAutoConfiguration {
       ApplicationExecutors executors,
       ObjectProvider<MeterRegistry> meters,
       ObjectProvider<ObservationRegistry> observations,
-      ObjectProvider<ObjectMapper> mapper,
       ObjectProvider<KringleBuilderCustomizer> customizers,
       ObjectProvider<EntityDefinition<?, ?>> entities,
       ObjectProvider<KringleHandlers> handlers) {
@@ -48,8 +46,11 @@ public final class KringleAutoConfiguration {
     new SettingsBinder(environment).bind().forEach(builder::set);
     meters.ifUnique(builder::meterRegistry);
     observations.ifUnique(builder::observations);
-    mapper.ifUnique(own -> builder.codec(JacksonCodec.of(own)));
+    MapperChoice.applicationsMapper(context).map(JacksonCodec::of).ifPresent(builder::codec);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
+    if (!builder.hasCodec()) {
+      MapperChoice.requireChoiceIfNamesDiffer(context);
+    }
     return new NodeLifecycle(builder, entities, handlers, executors, context.getBeanFactory());
   }
 

@@ -1,6 +1,5 @@
 package io.kringle.spring;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
 import io.kringle.node.spi.json.DefaultMapper;
 import io.kringle.spring.cache.CacheInterceptorReplacer;
@@ -29,10 +28,7 @@ import org.springframework.context.annotation.Bean;
  */
 @AutoConfiguration(
     after = KringleAutoConfiguration.class,
-    beforeName = {
-      "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
-      "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
-    })
+    beforeName = "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration")
 @ConditionalOnBean({Kringle.class, CacheAspectSupport.class})
 @ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
 @ConditionalOnProperty(name = "spring.cache.type", havingValue = "kringle", matchIfMissing = true)
@@ -53,7 +49,6 @@ public final class KringleCacheAutoConfiguration {
   KringleCacheManager cacheManager(
       Kringle node,
       KringleCacheProperties properties,
-      ObjectProvider<ObjectMapper> mapper,
       CachedMethods methods,
       ObjectProvider<MeterRegistry> meters,
       ApplicationContext context,
@@ -61,9 +56,9 @@ public final class KringleCacheAutoConfiguration {
     return new KringleCacheManager(
         node.caches(),
         node.clock(),
-        Optional.ofNullable(mapper.getIfUnique())
-            .map(DefaultMapper::lossless)
-            .orElseGet(DefaultMapper::create),
+        MapperChoice.applicationsMapper(context)
+            .map(DefaultMapper::withKringlesTypes)
+            .orElse(DefaultMapper.INSTANCE),
         properties.forApplication(
             () -> ApplicationName.of(context),
             AutoConfigurationPackages.has(beans)

@@ -37,7 +37,7 @@ import org.springframework.util.ClassUtils;
  */
 @AutoConfiguration(
     after = KringleAutoConfiguration.class,
-    beforeName = {KringleSessionAutoConfiguration.BOOT_3, KringleSessionAutoConfiguration.BOOT_4})
+    beforeName = KringleSessionAutoConfiguration.OF_BOOT)
 @ConditionalOnClass(SessionRepository.class)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnBean(Kringle.class)
@@ -52,19 +52,17 @@ import org.springframework.util.ClassUtils;
 @EnableConfigurationProperties(KringleSessionProperties.class)
 @EnableSpringHttpSession
 public final class KringleSessionAutoConfiguration {
-  static final String BOOT_3 =
-      "org.springframework.boot.autoconfigure.session.SessionAutoConfiguration";
-  static final String BOOT_4 =
+  static final String OF_BOOT =
       "org.springframework.boot.session.autoconfigure.SessionAutoConfiguration";
 
   @Bean
   KringleSessionRepository sessionRepository(
       Kringle node, KringleSessionProperties properties, ApplicationContext context) {
     ClassLoader loader = Objects.requireNonNull(context.getClassLoader());
-    if (!ClassUtils.isPresent(BOOT_3, loader) && !ClassUtils.isPresent(BOOT_4, loader)) {
+    if (!ClassUtils.isPresent(OF_BOOT, loader)) {
       throw new IllegalStateException(
           "Add the dependency org.springframework.boot:spring-boot-session. Without it, Spring Boot"
-              + " 4 ignores properties of the session cookie, such as secure and same-site.");
+              + " ignores properties of the session cookie, such as secure and same-site.");
     }
     List<String> packages = new ArrayList<>(properties.allowedPackages());
     if (AutoConfigurationPackages.has(context)) {

@@ -39,7 +39,7 @@ final class SettingsBinder {
 
   /** The starter's own properties, and its groups of properties, which are bound elsewhere. */
   private static final List<String> OF_THE_STARTER =
-      List.of("enabled", "cache", "session", "shedlock");
+      List.of("enabled", "mapper", "cache", "session", "shedlock");
 
   /** Other programs define names in these sources too, as Kubernetes does with KRINGLE_PORT. */
   private static final Set<String> SHARED_SOURCES =

@@ -2,8 +2,6 @@ package io.kringle.spring;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.ZonedDateTime;
@@ -14,6 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * A value that JSON handles badly by default, and what a reader must get.
@@ -127,7 +127,7 @@ record AwkwardValue<T>(String name, Class<T> type, T value, Optional<Object> exp
                 json.objectNode().put("n", 1),
                 List.of("a"))),
         changed("ignored-field", new Login("ada", "secret"), new Login("ada", null)),
-        changed("subclass", new Kennel(List.of(new Dog())), new Kennel(List.of(new Animal()))),
+        refused("subclass", new Kennel(List.of(new Dog()))),
         changed("null-with-default", unlimited, new Retries()),
         refused("hidden-field", new Account().afterFailure()),
         refused("changed-by-constructor", new Prefixed("1")),

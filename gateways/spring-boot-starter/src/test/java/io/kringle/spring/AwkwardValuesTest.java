@@ -2,11 +2,6 @@ package io.kringle.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import io.kringle.Kringle;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testkit.Await;
@@ -42,8 +37,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
-import org.springframework.http.converter.json.Jackson2ObjectMapperBuilder;
 import org.springframework.util.ClassUtils;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.json.JsonMapper;
 
 /** On every path of the API, a value reads back as Jackson reads it, or its class is refused. */
 @Tag("long")
@@ -69,23 +65,17 @@ final class AwkwardValuesTest {
   @EnableCaching
   @AutoConfigurationPackage
   static class WebApplication {
-    /** Built as Spring Boot does, with the settings under which the values read as by default. */
     @Bean
-    ObjectMapper mapper() {
-      return Jackson2ObjectMapperBuilder.json()
+    JsonMapper mapper() {
+      return JsonMapper.builder()
           .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
-          .featuresToEnable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
-          .featuresToDisable(
-              SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
-              DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE,
-              MapperFeature.USE_GETTERS_AS_SETTERS)
           .build();
     }
   }
 
   @BeforeAll
   static void start() {
-    spring = Applications.of(WebApplication.class).run();
+    spring = Applications.of(WebApplication.class).run("--kringle.mapper=application");
   }
 
   @AfterAll

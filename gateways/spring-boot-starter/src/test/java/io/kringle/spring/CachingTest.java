@@ -7,17 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonProperty.Access;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import io.kringle.Kringle;
 import io.kringle.KringleCache;
 import io.kringle.testkit.Await;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,13 +47,6 @@ final class CachingTest {
     @Bean
     MeterRegistry meters() {
       return new SimpleMeterRegistry();
-    }
-
-    @Bean
-    ObjectMapper mapper() {
-      return new ObjectMapper()
-          .findAndRegisterModules()
-          .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
     }
   }
 
@@ -227,24 +215,6 @@ final class CachingTest {
 
     assertThat(cache("many").get(new Login("ada", "wrong"))).isNull();
     assertThat(cache("many").evictIfPresent(new Login("ada", "right"))).isTrue();
-  }
-
-  record Meeting(ZonedDateTime start, OffsetDateTime end) {}
-
-  @Test
-  void timesKeepTheirZoneInCachesAndFollowTheMapperInMaps() {
-    ZonedDateTime start = ZonedDateTime.parse("2026-03-01T08:00:00.000000001+09:00[Asia/Tokyo]");
-    Meeting meeting = new Meeting(start, start.toOffsetDateTime());
-    cache("items").put("meeting", meeting);
-    node.store().map("meetings", Meeting.class).put("first", meeting).await();
-
-    assertThat(cache("items").get("meeting", Meeting.class)).isEqualTo(meeting);
-    ObjectMapper own = context.getBean(ObjectMapper.class);
-    assertThat(node.store().map("meetings", Meeting.class).get("first").await())
-        .contains(own.convertValue(own.valueToTree(meeting), Meeting.class));
-    assertThat(own.isEnabled(SerializationFeature.WRITE_DATES_WITH_ZONE_ID))
-        .as("the application's own mapper")
-        .isFalse();
   }
 
   @Test

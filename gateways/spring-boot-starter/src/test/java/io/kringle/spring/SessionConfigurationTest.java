@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.web.servlet.context.AnnotationConfigServletWebApplicationContext;
+import org.springframework.boot.web.context.servlet.AnnotationConfigServletWebApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.MapPropertySource;
@@ -105,7 +105,7 @@ final class SessionConfigurationTest {
           new ClassLoader(getClass().getClassLoader()) {
             @Override
             public Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-              if (name.equals(KringleSessionAutoConfiguration.BOOT_3)) {
+              if (name.equals(KringleSessionAutoConfiguration.OF_BOOT)) {
                 throw new ClassNotFoundException(name);
               }
               return super.loadClass(name, resolve);

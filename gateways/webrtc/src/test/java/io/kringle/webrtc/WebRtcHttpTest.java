@@ -5,7 +5,6 @@ import static io.kringle.fixtures.GatewayFixture.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Kringle;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.http.model.HttpJson;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** WebRTC signalling over HTTP, with a token that permits nothing else. */
 @Tag("long")
@@ -61,7 +61,7 @@ final class WebRtcHttpTest {
 
   private static String createToken(String role, String topic) {
     Object body = Map.of("name", role + topic, "roles", List.of(role), "topics", List.of(topic));
-    return json(post("/v1/tokens", admin, body)).path("token").asText();
+    return json(post("/v1/tokens", admin, body)).path("token").asString();
   }
 
   private static HttpRequest.Builder at(String path, String bearer) {
@@ -94,8 +94,8 @@ final class WebRtcHttpTest {
               new InputStreamReader(
                   GatewayFixture.CLIENT.send(request, BodyHandlers.ofInputStream()).body(), UTF_8));
       JsonNode first = next("challenge");
-      secret = first.path("session").asText();
-      challenge = first.path("challenge").asText();
+      secret = first.path("session").asString();
+      challenge = first.path("challenge").asString();
     }
 
     /** Skips to the next event of a type. */
@@ -107,7 +107,7 @@ final class WebRtcHttpTest {
     Session registered() throws IOException {
       assertThat(register(key.prove(secret, challenge)).statusCode()).isEqualTo(204);
       JsonNode event = next("registered");
-      assertThat(event.path("id").asText()).isEqualTo(key.id());
+      assertThat(event.path("id").asString()).isEqualTo(key.id());
       assertThat(event.path("iceServers")).hasToString("[{\"urls\":\"stun:127.0.0.1:3478\"}]");
       return this;
     }
@@ -131,8 +131,8 @@ final class WebRtcHttpTest {
         String largest = "\u0001".repeat(16 << 10);
         assertThat(ann.send(id, largest).statusCode()).isEqualTo(204);
         JsonNode signal = bob.next("signal");
-        assertThat(signal.path("from").asText()).isEqualTo(ann.key.id());
-        assertThat(signal.path("data").asText()).isEqualTo(largest);
+        assertThat(signal.path("from").asString()).isEqualTo(ann.key.id());
+        assertThat(signal.path("data").asString()).isEqualTo(largest);
         assertProblem(ann.send(id, "é".repeat(8 << 10) + "x"), 413);
         assertProblem(ann.send("../tokens/1", ""), 400);
       }

@@ -1,11 +1,7 @@
 package io.kringle.auth;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -13,6 +9,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The stored form of an access token: its permissions and its hash, but not its secret.
@@ -58,24 +58,24 @@ public record IssuedToken(Grant grant, String hash, Instant created, List<String
       texts(json.path("roles")).forEach(word -> Role.of(word).ifPresent(roles::add));
       Grant grant =
           new Grant(
-              json.path("id").asText(),
-              json.path("name").asText(),
+              json.path("id").asString(),
+              json.path("name").asString(),
               roles,
               texts(json.path("keys")),
               texts(json.path("topics")),
-              Optional.ofNullable(json.get("expires")).map(end -> Instant.parse(end.asText())));
+              Optional.ofNullable(json.get("expires")).map(end -> Instant.parse(end.asString())));
       return Optional.of(
           new IssuedToken(
               grant,
-              json.path("hash").asText(),
-              Instant.parse(json.path("created").asText()),
+              json.path("hash").asString(),
+              Instant.parse(json.path("created").asString()),
               texts(json.path("creators"))));
-    } catch (IOException | DateTimeException damaged) {
+    } catch (JacksonException | DateTimeException damaged) {
       return Optional.empty();
     }
   }
 
   private static List<String> texts(JsonNode array) {
-    return array.valueStream().map(JsonNode::asText).toList();
+    return array.valueStream().map(JsonNode::asString).toList();
   }
 }

@@ -2,7 +2,6 @@ package io.kringle.contract;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
 import io.kringle.testkit.Await;
 import java.io.BufferedReader;
@@ -23,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import tools.jackson.databind.ObjectMapper;
 
 /** A program that takes work over HTTP, and sends heartbeats. */
 final class HttpProgram implements Stage.App {
@@ -100,11 +100,11 @@ final class HttpProgram implements Stage.App {
   private void handle(String type, String id, String data) throws IOException {
     switch (type) {
       case "serving", "subscribed" ->
-          answers.complete(JSON.readTree(data).path("answers").asText());
+          answers.complete(JSON.readTree(data).path("answers").asString());
       case "over" -> isCancelled = true;
       case "message" -> act(id, data);
       case "task", "request", "command" ->
-          act(id, JSON.readTree(JSON.readTree(data).findValue("value").asText()).asText());
+          act(id, JSON.readTree(JSON.readTree(data).findValue("value").asString()).asString());
       default -> {}
     }
   }

@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.DurableEntity;
 import io.kringle.EntityType;
 import io.kringle.Kringle;
@@ -42,6 +39,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A client sends each request to another node, as it does behind a balancer. */
 @Tag("integration")
@@ -185,10 +185,10 @@ final class AnyNodeHttpTest {
 
   @Test
   void aTaskIsAddedOnceEvenIfItWasCancelledMeanwhile() {
-    String id = thrice(201, "k", "POST /v1/queues/mail/tasks", "ann").path("id").asText();
+    String id = thrice(201, "k", "POST /v1/queues/mail/tasks", "ann").path("id").asString();
     send("DELETE /v1/queues/mail/tasks/" + id, "");
 
-    assertThat(thrice(201, "k", "POST /v1/queues/mail/tasks", "ann").path("id").asText())
+    assertThat(thrice(201, "k", "POST /v1/queues/mail/tasks", "ann").path("id").asString())
         .isEqualTo(id);
     thrice(
         200,
@@ -280,15 +280,15 @@ final class AnyNodeHttpTest {
   void resultsMayGoToAnyNode() throws IOException {
     try (Events work =
         new Events(next("/v1/queues/jobs/work?concurrency=3", "Kringle-Program", "shop/1.4"))) {
-      String answers = work.next().path("answers").asText();
+      String answers = work.next().path("answers").asString();
       send(
           "POST /v1/queues/jobs/tasks:batch",
           "{'tasks': [{'value': 'a'}, {'value': 'b'}, {'value': 'c'}]}");
       List<String> ids =
           List.of(
-              work.next().path("id").asText(),
-              work.next().path("id").asText(),
-              work.next().path("id").asText());
+              work.next().path("id").asString(),
+              work.next().path("id").asString(),
+              work.next().path("id").asString());
 
       for (String id : ids) {
         assertThat(send("POST " + answers + "/" + id, "done").statusCode()).isEqualTo(204);
@@ -311,7 +311,7 @@ final class AnyNodeHttpTest {
   @Test
   void aNodeListsTheUrlsOfAll() {
     assertThat(GatewayFixture.json(send("GET /v1/gateways", "")).path("urls"))
-        .map(JsonNode::asText)
+        .map(JsonNode::asString)
         .containsExactlyInAnyOrderElementsOf(
             NODES.stream().map(node -> "http://" + node.httpEndpoint().orElseThrow()).toList());
   }
@@ -370,7 +370,7 @@ final class AnyNodeHttpTest {
       send("PUT /v1/kv/many/a", "x");
 
       for (Events watch : watches) {
-        assertThat(watch.next().path("key").asText()).isEqualTo("many/a");
+        assertThat(watch.next().path("key").asString()).isEqualTo("many/a");
       }
     } finally {
       for (Events watch : watches) {
@@ -408,9 +408,9 @@ final class AnyNodeHttpTest {
     List<String> untilCurrent() throws IOException {
       List<String> seen = new ArrayList<>();
       for (JsonNode event = next();
-          !event.path("event").asText().equals("current");
+          !event.path("event").asString().equals("current");
           event = next()) {
-        seen.add(event.path("event").asText() + " " + event.path("key").asText());
+        seen.add(event.path("event").asString() + " " + event.path("key").asString());
       }
       return seen;
     }

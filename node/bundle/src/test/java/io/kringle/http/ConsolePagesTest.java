@@ -2,7 +2,6 @@ package io.kringle.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.fixtures.GatewayFixture;
 import java.net.URI;
 import java.net.http.HttpResponse;
@@ -12,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The pages that the features add to the web console. */
 @Tag("integration")
@@ -34,7 +34,7 @@ final class ConsolePagesTest extends GatewayFixture {
     Set<String> visited = new HashSet<>();
     visit(URI.create("/"), visited);
     for (JsonNode page : json(get("/console/pages.json"))) {
-      visit(URI.create("/console/pages/" + page.asText()), visited);
+      visit(URI.create("/console/pages/" + page.asString()), visited);
     }
 
     assertThat(visited)

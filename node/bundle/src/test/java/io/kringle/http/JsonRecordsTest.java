@@ -2,7 +2,6 @@ package io.kringle.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JavaType;
 import io.kringle.Headers;
 import io.kringle.Kringle;
 import io.kringle.QueueLimits;
@@ -32,6 +31,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JavaType;
 
 /** The routes send the records of the Java API, not copies, and a client can read them back. */
 @Tag("long")

@@ -3,7 +3,6 @@ package io.kringle.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Headers;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.fixtures.StreamWorker;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Headers and the trace context pass a gateway that traces nothing, in both directions. */
 @Tag("integration")
@@ -111,7 +111,7 @@ final class MessageHeadersHttpTest extends GatewayFixture {
     String id =
         json(send(post("/v1/queues/ignored/tasks", "traceparent", "00-xyz", "tracestate", "a=1")))
             .path("id")
-            .asText();
+            .asString();
 
     assertThat(json(get("/v1/queues/ignored/tasks/" + id)).path("headers").toString())
         .isEqualTo("{}");

@@ -3,7 +3,6 @@ package io.kringle.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.fixtures.Contract;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.http.route.Body;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The OpenAPI document is valid and complete, and {@link Contract} detects deviations from it. */
 @Tag("integration")
@@ -41,7 +41,7 @@ final class OpenApiTest extends GatewayFixture {
   void everyReferenceResolves() {
     JsonNode document = json(get(PATH));
 
-    assertThat(document.findValuesAsText("$ref"))
+    assertThat(document.findValuesAsString("$ref"))
         .isNotEmpty()
         .allMatch(reference -> document.at(reference.substring(1)).isObject());
   }

@@ -2,7 +2,6 @@ package io.kringle.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.testkit.Await;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The ring and its nodes, and requests that are refused. */
 @Tag("integration")
@@ -99,24 +99,24 @@ final class RingHttpTest extends GatewayFixture {
   @Test
   void ringEndpointDescribesNodeAndItsArcs() {
     JsonNode self = json(get("/v1/ring"));
-    assertThat(self.path("id").asText()).isEqualTo(node.id());
-    assertThat(self.path("ringId").asText()).hasSize(40);
-    assertThat(self.path("endpoint").asText()).isEqualTo(node.endpoint());
+    assertThat(self.path("id").asString()).isEqualTo(node.id());
+    assertThat(self.path("ringId").asString()).hasSize(40);
+    assertThat(self.path("endpoint").asString()).isEqualTo(node.endpoint());
     assertThat(self.path("arcs").size()).isEqualTo(1);
-    assertThat(self.path("arcs").path(0).path("leader").asText()).isEqualTo(node.id());
+    assertThat(self.path("arcs").path(0).path("leader").asString()).isEqualTo(node.id());
 
     JsonNode ring = json(get("/v1/ring/nodes"));
     assertThat(ring.path("nodes").size()).isEqualTo(1);
     JsonNode listed = ring.path("nodes").path(0);
-    assertThat(listed.path("name").asText()).isEqualTo(node.id().substring(0, 8));
+    assertThat(listed.path("name").asString()).isEqualTo(node.id().substring(0, 8));
     assertThat(listed.path("tags").isArray()).isTrue();
-    assertThat(listed.path("version").asText()).isEqualTo(node.members().self().version());
-    assertThat(listed.path("state").asText()).isEqualTo("up");
+    assertThat(listed.path("version").asString()).isEqualTo(node.members().self().version());
+    assertThat(listed.path("state").asString()).isEqualTo("up");
     assertThat(ring.path("absent").toString()).isEqualTo("[]");
     assertThat(ring.path("partial").asBoolean(true)).isFalse();
     JsonNode arc = ring.path("arcs").path(0);
-    assertThat(arc.path("number").asText()).isEqualTo("0000000000000001");
-    assertThat(arc.path("health").asText()).isEqualTo("ok");
+    assertThat(arc.path("number").asString()).isEqualTo("0000000000000001");
+    assertThat(arc.path("health").asString()).isEqualTo("ok");
     assertThat(arc.path("problems").size()).isZero();
   }
 
@@ -126,8 +126,8 @@ final class RingHttpTest extends GatewayFixture {
     HttpResponse<String> look = send(at(path).POST(BodyPublishers.noBody()));
     assertThat(look.statusCode()).isEqualTo(200);
     assertThat(json(look).path("recovered").asBoolean(true)).isFalse();
-    assertThat(json(look).path("obstacles").path(0).asText()).contains("a majority");
-    assertThat(json(look).path("members").path(0).path("id").asText()).isEqualTo(node.id());
+    assertThat(json(look).path("obstacles").path(0).asString()).contains("a majority");
+    assertThat(json(look).path("members").path(0).path("id").asString()).isEqualTo(node.id());
 
     assertProblem(send(at(path).POST(BodyPublishers.ofString("{\"acceptDataLoss\": true}"))), 409);
     assertProblem(send(at(path).POST(BodyPublishers.ofString("{"))), 400);
@@ -139,11 +139,11 @@ final class RingHttpTest extends GatewayFixture {
   void locateEndpointReturnsPlacementOfKey() {
     JsonNode place = json(get("/v1/locate/some%2Fkey"));
 
-    assertThat(place.path("key").asText()).isEqualTo("some/key");
-    assertThat(place.path("leader").asText()).isEqualTo(node.id());
-    assertThat(place.at("/members/0/endpoint").asText()).isEqualTo(node.endpoint());
+    assertThat(place.path("key").asString()).isEqualTo("some/key");
+    assertThat(place.path("leader").asString()).isEqualTo(node.id());
+    assertThat(place.at("/members/0/endpoint").asString()).isEqualTo(node.endpoint());
     assertThat(place.path("members").size()).isEqualTo(1);
-    assertThat(place.path("health").asText()).isEqualTo("ok");
+    assertThat(place.path("health").asString()).isEqualTo("ok");
     assertThat(place.path("hops").asInt(-1)).isZero();
   }
 
@@ -154,7 +154,7 @@ final class RingHttpTest extends GatewayFixture {
     for (String path : List.of("/healthz", "/livez", "/readyz")) {
       HttpResponse<String> health = get(path);
       assertThat(health.statusCode()).as(path).isEqualTo(200);
-      assertThat(json(health).path("status").asText()).isEqualTo("ok");
+      assertThat(json(health).path("status").asString()).isEqualTo("ok");
       assertThat(json(health).path("live").asBoolean()).isTrue();
       assertThat(json(health).path("ready").asBoolean()).isTrue();
     }
@@ -175,7 +175,7 @@ final class RingHttpTest extends GatewayFixture {
       holdTheLoop(over);
       HttpResponse<String> live = get("/livez");
       assertThat(live.statusCode()).isEqualTo(503);
-      assertThat(json(live).path("problems").path(0).asText()).contains("has not responded for");
+      assertThat(json(live).path("problems").path(0).asString()).contains("has not responded for");
     } finally {
       over.countDown();
     }
@@ -231,20 +231,20 @@ final class RingHttpTest extends GatewayFixture {
 
   @Test
   void lastNodeOfRingCannotLeave() {
-    assertThat(json(get("/v1/leave")).path("state").asText()).isEqualTo("not-leaving");
+    assertThat(json(get("/v1/leave")).path("state").asString()).isEqualTo("not-leaving");
     HttpResponse<String> refused = send(at("/v1/leave").POST(BodyPublishers.noBody()));
     assertProblem(refused, 409);
     for (String body : List.of("{\"force\": 1}", "{\"timeout\": \"0s\"}", "{\"forced\": true}")) {
       assertProblem(send(at("/v1/leave").POST(BodyPublishers.ofString(body))), 400);
     }
-    assertThat(json(delete("/v1/leave")).path("state").asText()).isEqualTo("not-leaving");
+    assertThat(json(delete("/v1/leave")).path("state").asString()).isEqualTo("not-leaving");
   }
 
   @Test
   void moveRequiresMemberAndIdProvableByItsKey() {
-    String own = "/v1/moves/" + json(get("/v1/ring")).path("id").asText();
+    String own = "/v1/moves/" + json(get("/v1/ring")).path("id").asString();
     String other = "1".repeat(40);
-    assertThat(json(get(own)).path("state").asText()).isEqualTo("idle");
+    assertThat(json(get(own)).path("state").asString()).isEqualTo("idle");
     assertProblem(get("/v1/moves/" + other), 404);
     assertProblem(get("/v1/moves/short"), 400);
     String move = "{\"target\": \"" + other + "\"}";

@@ -61,7 +61,7 @@ final class RouteTableTest extends GatewayFixture {
         send(route.method().name(), path(route.path().toString()) + "?tll=1s");
 
     assertProblem(response, 400);
-    assertThat(json(response).path("detail").asText())
+    assertThat(json(response).path("detail").asString())
         .contains("'tll'")
         .contains(route.parameters().stream().collect(Collectors.joining(", ")));
   }

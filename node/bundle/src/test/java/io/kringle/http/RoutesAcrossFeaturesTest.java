@@ -2,7 +2,6 @@ package io.kringle.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.fixtures.GatewayFixture;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The routes of different features follow the same rules, and do not disturb each other. */
 @Tag("integration")
@@ -30,7 +30,7 @@ final class RoutesAcrossFeaturesTest extends GatewayFixture {
     for (int size : List.of(10, 10, 5)) {
       JsonNode page = json(get("/v1/kv?prefix=paged%20&limit=10" + after));
       assertThat(page.path("records").size()).isEqualTo(size);
-      after = "&after=" + page.path("next").asText("");
+      after = "&after=" + page.path("next").asString("");
     }
     assertThat(after).isEqualTo("&after=");
   }
@@ -52,7 +52,7 @@ final class RoutesAcrossFeaturesTest extends GatewayFixture {
     HttpResponse<String> refused = send(at(words[1]).method(words[0], BodyPublishers.noBody()));
     String parameter = call.replaceFirst(".*[?&](.*)=0s", "$1");
     assertProblem(refused, 400);
-    assertThat(json(refused).path("detail").asText())
+    assertThat(json(refused).path("detail").asString())
         .matches(parameter + " must be between [0-9]+m?s and [0-9]+h, was '0s'");
   }
 

@@ -4,7 +4,6 @@ import static io.kringle.fixtures.GatewayFixture.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.DurableEntity;
 import io.kringle.EntityType;
 import io.kringle.Kringle;
@@ -37,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Sends every registered route to two rings that differ only outside the prefix of a token. The
@@ -165,7 +165,9 @@ final class ScopeIsolationHttpTest {
       root = Files.readString(data.resolve("admin-token")).strip();
       String grant = "{'name': 't', 'roles': ['admin'], 'keys': ['de'], 'topics': ['de']}";
       token =
-          json(succeed("POST", "/v1/tokens", grant.replace('\'', '"'))).required("token").asText();
+          json(succeed("POST", "/v1/tokens", grant.replace('\'', '"')))
+              .required("token")
+              .asString();
     }
 
     /** Creates something of every kind. */
@@ -253,8 +255,8 @@ final class ScopeIsolationHttpTest {
     /** A listing without the field {@code next} continues after its last id. */
     private static Optional<String> cursor(JsonNode page) {
       return Optional.ofNullable(page.get("next"))
-          .map(JsonNode::asText)
-          .or(() -> page.findValuesAsText("id").stream().reduce((first, second) -> second));
+          .map(JsonNode::asString)
+          .or(() -> page.findValuesAsString("id").stream().reduce((first, second) -> second));
     }
 
     /** Returns a stream's status, with its error or with the first state of a watch. */

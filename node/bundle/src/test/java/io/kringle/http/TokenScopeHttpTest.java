@@ -5,7 +5,6 @@ import static io.kringle.fixtures.GatewayFixture.json;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.DurableEntity;
 import io.kringle.EntityType;
 import io.kringle.Kringle;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** A token learns nothing outside its prefixes, and creates no token that exceeds it. */
 @Tag("long")
@@ -113,7 +113,7 @@ final class TokenScopeHttpTest {
   }
 
   private static String token(String creator, String fields) {
-    return json(create(creator, fields)).required("token").asText();
+    return json(create(creator, fields)).required("token").asString();
   }
 
   @ParameterizedTest
@@ -176,8 +176,9 @@ final class TokenScopeHttpTest {
 
   @Test
   void aBlobIsReachedOnlyThroughAPermittedName() {
-    String own = json(send(limited, "POST", "/v1/blobs?name=demo", "own")).required("id").asText();
-    String other = json(send(root, "POST", "/v1/blobs?name=other", "x")).required("id").asText();
+    String own =
+        json(send(limited, "POST", "/v1/blobs?name=demo", "own")).required("id").asString();
+    String other = json(send(root, "POST", "/v1/blobs?name=other", "x")).required("id").asString();
     succeed("PUT", "/v1/blob-names/" + SECRET + "?id=" + own, "");
 
     assertThat(send(limited, "GET", "/v1/blobs/demo", "").body()).isEqualTo("own");
@@ -201,7 +202,7 @@ final class TokenScopeHttpTest {
     JsonNode caller = json(send(limited, "GET", "/v1/whoami", ""));
 
     assertThat(caller.path("open").asBoolean(true)).isFalse();
-    assertThat(caller.path("keys")).extracting(JsonNode::asText).containsExactly("de");
+    assertThat(caller.path("keys")).extracting(JsonNode::asString).containsExactly("de");
   }
 
   @Test
@@ -217,7 +218,9 @@ final class TokenScopeHttpTest {
   @Test
   void noStartKeyOrCursorLeadsOutOfThePrefix() {
     String foreign =
-        json(send(root, "GET", "/v1/kv:keys?limit=1&prefix=secret", "")).required("next").asText();
+        json(send(root, "GET", "/v1/kv:keys?limit=1&prefix=secret", ""))
+            .required("next")
+            .asString();
     for (String list : List.of("/v1/kv", "/v1/kv:keys")) {
       for (String start : List.of("from=secret", "from=.kringle/", "after=" + foreign)) {
         HttpResponse<String> page = send(limited, "GET", list + "?prefix=de&" + start, "");
@@ -250,14 +253,14 @@ final class TokenScopeHttpTest {
     List<String> keys = new ArrayList<>();
     String first = "/v1/kv?limit=1&prefix=" + prefix;
     JsonNode page = json(send(token, "GET", first, ""));
-    keys.addAll(page.findValuesAsText("key"));
+    keys.addAll(page.findValuesAsString("key"));
     while (page.has("next")) {
-      String next = page.path("next").asText();
+      String next = page.path("next").asString();
       cursors.add(
           new String(
               Base64.getUrlDecoder().decode(next.substring(next.indexOf('.') + 1)), ISO_8859_1));
       page = json(send(token, "GET", first + "&after=" + next, ""));
-      keys.addAll(page.findValuesAsText("key"));
+      keys.addAll(page.findValuesAsString("key"));
     }
     assertThat(keys).hasSize(expectedRecords).doesNotHaveDuplicates();
     return cursors;
@@ -326,7 +329,7 @@ final class TokenScopeHttpTest {
   @Test
   void aTokenNeverOutlivesItsCreator() {
     JsonNode parent = json(create(root, ", 'expires': '1h'"));
-    String creator = parent.path("token").asText();
+    String creator = parent.path("token").asString();
 
     assertProblem(create(creator, ", 'expires': '61m'"), 403);
     assertThat(expiry(json(create(creator, "")))).isEqualTo(expiry(parent));
@@ -334,6 +337,6 @@ final class TokenScopeHttpTest {
   }
 
   private static Instant expiry(JsonNode token) {
-    return Instant.parse(token.path("expires").asText());
+    return Instant.parse(token.path("expires").asString());
   }
 }

@@ -42,7 +42,7 @@ final class TokenSharesHttpTest {
             .startAndWait();
     admin = Files.readString(directory.resolve("admin-token")).strip();
     String request = "{\"name\": \"greedy\", \"roles\": [\"write\"]}";
-    greedy = json(send(admin, "POST", "/v1/tokens", request)).required("token").asText();
+    greedy = json(send(admin, "POST", "/v1/tokens", request)).required("token").asString();
   }
 
   @AfterAll
@@ -116,7 +116,7 @@ final class TokenSharesHttpTest {
 
   @Test
   void aTokenLeavesNamesOfABlobToOthers() {
-    String id = json(send(admin, "POST", "/v1/blobs?name=own", "same")).required("id").asText();
+    String id = json(send(admin, "POST", "/v1/blobs?name=own", "same")).required("id").asString();
     assertThat(send(greedy, "POST", "/v1/blobs?name=n0", "same").statusCode()).isEqualTo(201);
     int names = 1;
     while (send(greedy, "PUT", "/v1/blob-names/n" + names + "?id=" + id, "").statusCode() == 204) {

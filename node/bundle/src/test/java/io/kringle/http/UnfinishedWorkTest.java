@@ -3,7 +3,6 @@ package io.kringle.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
@@ -17,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Work that is at a client when its caller, that client or the node goes. */
 @Tag("long")

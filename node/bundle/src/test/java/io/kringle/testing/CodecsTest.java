@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.kringle.CallOptions;
 import io.kringle.JacksonCodec;
 import io.kringle.Kringle;
@@ -26,6 +23,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The codec of the builder applies to every typed API. */
 final class CodecsTest {
@@ -104,9 +104,7 @@ final class CodecsTest {
   @Test
   void anObjectMapperAppliesItsRulesAndKeepsUnknownFields() {
     ObjectMapper mapper =
-        new ObjectMapper()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
+        JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder().nodes(1).codec(JacksonCodec.of(mapper)).start()) {
       Kringle node = ring.node(0);

@@ -3,7 +3,6 @@ package io.kringle.store.http;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Kringle;
 import io.kringle.fixtures.GatewayFixture;
 import java.net.URI;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Batches: each operation with a condition and a result of its own. */
 @Tag("integration")
@@ -100,7 +100,7 @@ final class BatchHttpTest extends GatewayFixture {
                 + "{\"put\":\"batch-beside\",\"value\":\"\"}");
 
     assertThat(results.get(0).path("status").asInt()).isEqualTo(400);
-    assertThat(results.get(0).path("type").asText()).isEqualTo("urn:kringle:invalid");
+    assertThat(results.get(0).path("type").asString()).isEqualTo("urn:kringle:invalid");
     assertThat(results.get(1).path("status").asInt()).isEqualTo(400);
     assertThat(results.get(2).path("status").asInt()).isEqualTo(201);
   }
@@ -112,9 +112,9 @@ final class BatchHttpTest extends GatewayFixture {
     HttpResponse<String> partial = batch(invalid + ",{\"put\":\"batch-part\",\"value\":\"\"}");
 
     assertProblem(partial, 504);
-    assertThat(json(partial).path("detail").asText())
+    assertThat(json(partial).path("detail").asString())
         .startsWith("1 of 2 keys failed, and 1 were written");
-    assertThat(json(partial).path("results").findValuesAsText("status"))
+    assertThat(json(partial).path("results").findValuesAsString("status"))
         .containsExactly("400", "201");
     assertProblem(batch(invalid + ",{\"get\":\"batch-part\"}"), 400);
   }
@@ -125,7 +125,7 @@ final class BatchHttpTest extends GatewayFixture {
         batch("{\"get\":\"absent-1\"},{\"put\":\"absent-2\",\"value\":\"\",\"ifPresent\":true}");
 
     assertThat(answer.statusCode()).isEqualTo(200);
-    assertThat(json(answer).findValuesAsText("status")).containsExactly("404", "412");
+    assertThat(json(answer).findValuesAsString("status")).containsExactly("404", "412");
   }
 
   @Test
@@ -144,9 +144,9 @@ final class BatchHttpTest extends GatewayFixture {
       JsonNode results = json(send(batch(alone, reads))).path("results");
 
       assertThat(results).hasSize(20);
-      assertThat(results.get(17).path("value").asText()).hasSize(large.length);
+      assertThat(results.get(17).path("value").asString()).hasSize(large.length);
       assertThat(results.get(18).path("status").asInt()).isEqualTo(413);
-      assertThat(results.get(18).path("detail").asText()).contains("another batch");
+      assertThat(results.get(18).path("detail").asString()).contains("another batch");
     }
   }
 
@@ -176,7 +176,7 @@ final class BatchHttpTest extends GatewayFixture {
     HttpResponse<String> answer = batch("{\"put\":\"batch-not\",\"value\":\"x\"}," + operations);
 
     assertProblem(answer, 400);
-    assertThat(json(answer).path("detail").asText()).startsWith(reason);
+    assertThat(json(answer).path("detail").asString()).startsWith(reason);
     assertProblem(get("/v1/kv/batch-not"), 404);
   }
 }

@@ -2,7 +2,6 @@ package io.kringle.store.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.fixtures.GatewayFixture;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The header {@code Kringle-Fence}, and the routes of fences. */
 @Tag("integration")
@@ -42,7 +42,7 @@ final class FencingHttpTest extends GatewayFixture {
             put("/v1/fences/fenced", "", FENCE, "4"),
             delete("/v1/fences/fenced", FENCE, "4"))) {
       assertProblem(response, 412);
-      assertThat(json(response).get("type").asText()).as("%s", response).isEqualTo(FENCED);
+      assertThat(json(response).get("type").asString()).as("%s", response).isEqualTo(FENCED);
     }
     JsonNode results =
         json(post(
@@ -50,8 +50,8 @@ final class FencingHttpTest extends GatewayFixture {
                 "{\"operations\":[{\"delete\":\"fenced\"},{\"put\":\"open\",\"value\":\"\"}]}",
                 "4"))
             .get("results");
-    assertThat(results.findValuesAsText("status")).containsExactly("412", "201");
-    assertThat(results.get(0).get("type").asText()).isEqualTo(FENCED);
+    assertThat(results.findValuesAsString("status")).containsExactly("412", "201");
+    assertThat(results.get(0).get("type").asString()).isEqualTo(FENCED);
     assertThat(tag(get("/v1/kv/fenced"))).isEqualTo("\"1\"");
     assertThat(json(get("/v1/kv?prefix=fenced")).at("/records/0/fence").asLong()).isEqualTo(5);
   }
@@ -62,7 +62,7 @@ final class FencingHttpTest extends GatewayFixture {
         put("/v1/kv/raised", "", FENCE, "7", "If-Match", "\"3\", \"4\"");
 
     assertProblem(conflict, 412);
-    assertThat(json(conflict).get("type").asText()).isNotEqualTo(FENCED);
+    assertThat(json(conflict).get("type").asString()).isNotEqualTo(FENCED);
     assertThat(get("/v1/kv/raised").headers().firstValue(FENCE)).contains("7");
   }
 

@@ -2,7 +2,6 @@ package io.kringle.store.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Kringle;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.http.route.PercentEncoding;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Records: values, versions, conditions, types and pages. */
 @Tag("integration")
@@ -190,7 +190,7 @@ final class RecordsHttpTest extends GatewayFixture {
         .contains("value of " + key);
     assertThat(get("/v1/kv/" + encoded).body()).isEqualTo("value of " + key);
     assertThat(get("/v1/kv/" + encoded.replace("%2F", "/")).body()).isEqualTo("value of " + key);
-    assertThat(json(get("/v1/locate/" + encoded)).path("key").asText()).isEqualTo(key);
+    assertThat(json(get("/v1/locate/" + encoded)).path("key").asString()).isEqualTo(key);
     assertThat(get("/v1/kv/?stale-ok&key=" + encoded).body()).isEqualTo("value of " + key);
     assertProblem(get("/v1/kv/other?key=" + encoded), 400);
   }
@@ -248,7 +248,7 @@ final class RecordsHttpTest extends GatewayFixture {
         .isEqualTo(type);
     assertThat(get("/v1/kv/typed?stale-ok").headers().firstValue("Content-Type")).contains(type);
     JsonNode listed = json(get("/v1/kv?prefix=typed")).path("records").path(0);
-    assertThat(listed.path("contentType").asText()).isEqualTo(type);
+    assertThat(listed.path("contentType").asString()).isEqualTo(type);
     assertThat(node.store().get("typed").toCompletableFuture().join().contentType()).contains(type);
 
     put("/v1/kv/typed", "{}");
@@ -315,11 +315,11 @@ final class RecordsHttpTest extends GatewayFixture {
     do {
       JsonNode page = json(get("/v1/kv?prefix=scanned%20&limit=2" + after));
       for (JsonNode record : page.path("records")) {
-        met.add(record.path("key").asText());
+        met.add(record.path("key").asString());
         assertThat(record.path("version").asLong()).isEqualTo(1);
         assertThat(record.has("value") ^ record.has("base64")).isTrue();
       }
-      after = page.has("next") ? "&after=" + page.path("next").asText() : "";
+      after = page.has("next") ? "&after=" + page.path("next").asString() : "";
     } while (!after.isEmpty());
     assertThat(met)
         .containsExactly(
@@ -334,9 +334,9 @@ final class RecordsHttpTest extends GatewayFixture {
     List.of("d", "b", "%C3%A9", "a", "c").forEach(key -> put("/v1/kv/tree/" + key, "value"));
     put("/v1/kv/trees", "value");
     assertThat(json(get("/v1/kv:keys?prefix=tree/&from=tree/c")).path("keys"))
-        .extracting(JsonNode::asText)
+        .extracting(JsonNode::asString)
         .containsExactly("tree/c", "tree/d", "tree/é");
-    assertThat(json(get("/v1/kv?prefix=tree/&from=tree/b&limit=1")).findValuesAsText("key"))
+    assertThat(json(get("/v1/kv?prefix=tree/&from=tree/b&limit=1")).findValuesAsString("key"))
         .containsExactly("tree/b");
     assertThat(json(get("/v1/kv:count?prefix=tree/")).path("count").asLong()).isEqualTo(5);
     assertProblem(delete("/v1/kv"), 400);
@@ -345,7 +345,7 @@ final class RecordsHttpTest extends GatewayFixture {
 
     JsonNode first = json(delete("/v1/kv?prefix=tree/&limit=2"));
     assertThat(first.path("deleted").asLong()).isEqualTo(2);
-    String after = "&after=" + first.required("next").asText();
+    String after = "&after=" + first.required("next").asString();
     assertThat(json(delete("/v1/kv?prefix=tree/&limit=1" + after)).path("deleted").asLong())
         .isEqualTo(1);
     send(at("/v1/fences/tree/d").header("Kringle-Fence", "2").PUT(BodyPublishers.noBody()));

@@ -3,7 +3,6 @@ package io.kringle.store.http;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Transaction;
 import io.kringle.fixtures.GatewayFixture;
 import java.net.http.HttpRequest;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Transactions over HTTP. The JSON in these tests has single quotes in place of double ones. */
 @Tag("integration")
@@ -41,7 +41,7 @@ final class TransactionHttpTest extends GatewayFixture {
 
   private static void assertRejected(HttpResponse<String> response, int status, String type) {
     assertProblem(response, status);
-    assertThat(json(response).path("type").asText()).isEqualTo("urn:kringle:" + type);
+    assertThat(json(response).path("type").asString()).isEqualTo("urn:kringle:" + type);
   }
 
   @Test
@@ -183,7 +183,7 @@ final class TransactionHttpTest extends GatewayFixture {
     HttpResponse<String> response = transact(conditions, "{'put':'bad','value':'x'}," + then);
 
     assertProblem(response, 400);
-    assertThat(json(response).path("detail").asText()).startsWith(reason);
+    assertThat(json(response).path("detail").asString()).startsWith(reason);
     assertProblem(get("/v1/kv/bad"), 404);
   }
 }

@@ -2,7 +2,6 @@ package io.kringle.pubsub.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.GroupMembership;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Streams whose clients say what they are done with. */
 @Tag("long")
@@ -96,7 +96,7 @@ class AcknowledgedStreamTest {
     /** Posts to a path below that of the stream, and returns the status. */
     int report(String rest) throws IOException, InterruptedException {
       String data = opening.substring(opening.indexOf(' '));
-      String path = new ObjectMapper().readTree(data).path("answers").asText();
+      String path = new ObjectMapper().readTree(data).path("answers").asString();
       return CLIENT
           .send(
               at(path + "/" + rest).POST(BodyPublishers.noBody()).build(), BodyHandlers.ofString())

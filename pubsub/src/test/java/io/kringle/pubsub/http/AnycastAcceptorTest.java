@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.fixtures.GatewayFixture;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests programs that answer anycasts over HTTP. */
 @Tag("integration")
@@ -37,7 +37,7 @@ final class AnycastAcceptorTest extends GatewayFixture {
     try (StreamWorker baker = acceptor("dough")) {
       KringleFuture<byte[]> accepted = anycast("dough", Await.LIMIT);
       JsonNode offer = baker.next();
-      assertThat(offer.path("value").asText()).isEqualTo("knead");
+      assertThat(offer.path("value").asString()).isEqualTo("knead");
       baker.answer(offer, "", "done");
       assertThat(accepted.await()).asString(UTF_8).isEqualTo("done");
 

@@ -2,7 +2,6 @@ package io.kringle.pubsub.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.GroupOptions;
 import io.kringle.TopicMessage;
 import io.kringle.fixtures.GatewayFixture;
@@ -15,6 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** What no member of a group could handle, in Java and over HTTP. */
 @Tag("integration")
@@ -56,15 +56,15 @@ final class DeadLettersHttpTest extends GatewayFixture {
     assertThat(Await.next(handed).text()).isEqualTo("good");
 
     JsonNode listed = json(get("/v1/topics/poison/groups/crew/dead-letters"));
-    assertThat(listed.path("topic").asText())
+    assertThat(listed.path("topic").asString())
         .isEqualTo(node.topics().deadLetterTopic("poison", "crew"))
         .isEqualTo("dead-letters/crew/poison");
     assertThat(listed.path("messages")).hasSize(1);
     JsonNode letter = listed.path("messages").get(0);
     assertThat(letter.path("message").asLong()).isEqualTo(1);
-    assertThat(letter.path("value").asText()).isEqualTo("bad");
+    assertThat(letter.path("value").asString()).isEqualTo("bad");
     assertThat(letter.at("/failure/attempts").asInt()).isEqualTo(3);
-    assertThat(letter.at("/failure/reason").asText()).contains("thrown for a test");
+    assertThat(letter.at("/failure/reason").asString()).contains("thrown for a test");
     assertThat(json(get("/v1/topics/poison/groups/crew/dead-letters?after=1")).path("messages"))
         .isEmpty();
 

@@ -2,7 +2,6 @@ package io.kringle.pubsub.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Kringle;
 import io.kringle.Retention;
 import io.kringle.TopicHandler;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Topics: publishing, streams, anycasts and retention. */
 @Tag("integration")
@@ -95,7 +95,7 @@ final class TopicsHttpTest extends GatewayFixture {
         send(at("/v1/topics/nobody/anycast").POST(BodyPublishers.ofString("a")));
 
     assertProblem(response, 404);
-    assertThat(json(response).path("type").asText()).isEqualTo("urn:kringle:no-acceptor");
+    assertThat(json(response).path("type").asString()).isEqualTo("urn:kringle:no-acceptor");
   }
 
   @Test
@@ -135,7 +135,7 @@ final class TopicsHttpTest extends GatewayFixture {
     assertThat(response.statusCode()).isEqualTo(200);
     JsonNode answer = json(response);
     assertThat(answer.path("requested").asInt()).isEqualTo(5);
-    assertThat(answer.path("replies").findValuesAsText("value"))
+    assertThat(answer.path("replies").findValuesAsString("value"))
         .containsExactlyInAnyOrder("hand 0", "hand 1");
     assertThat(answer.path("refused").asInt()).isEqualTo(1);
     assertThat(answer.path("unknown").asInt(-1)).isZero();
@@ -202,7 +202,7 @@ final class TopicsHttpTest extends GatewayFixture {
 
       HttpResponse<String> anycast =
           send(at("/v1/topics/stream%2F1/anycast").POST(BodyPublishers.ofString("take it")));
-      assertThat(json(anycast).path("acceptedBy").asText()).isEqualTo(node.id());
+      assertThat(json(anycast).path("acceptedBy").asString()).isEqualTo(node.id());
       assertThat(next(lines)).isEqualTo("event: anycast|data: take it|");
       send(at("/v1/topics/stream%2F1/anycast").POST(BodyPublishers.ofString("a\rb")));
       assertThat(next(lines)).isEqualTo("event: binary-anycast|data: YQ1i|");
@@ -419,7 +419,7 @@ final class TopicsHttpTest extends GatewayFixture {
 
     Await.await()
         .untilAsserted(() ->
-            assertThat(json(get("/v1/topics?prefix=man")).at("/topics/0/name").asText())
+            assertThat(json(get("/v1/topics?prefix=man")).at("/topics/0/name").asString())
                 .isEqualTo("managed"));
     assertThat(get("/v1/topics/managed/status").body())
         .contains("\"firstSequence\":1,\"lastSequence\":1,\"bytes\":3");

@@ -57,7 +57,7 @@ final class EmbeddingTest {
         .contains("io.kringle", "io.kringle.node", "io.kringle.http", "org.slf4j")
         .noneMatch(name -> name.matches("io\\.kringle\\.(cli|sim|testing|testkit|bench)\\b.*"))
         .noneMatch(name -> name.matches("(ch\\.qos\\.logback|org\\.slf4j\\.simple|picocli)\\b.*"))
-        .noneMatch(name -> name.matches("org\\.apache\\.log.*|com\\.fasterxml.*\\.csv\\b.*"));
+        .noneMatch(name -> name.matches("org\\.apache\\.log.*|tools\\.jackson.*\\.csv\\b.*"));
     assertThat(files)
         .contains("reference.conf", "io/kringle/storage/memory/MemoryStorage.class")
         .noneMatch(name -> name.matches("(.*/)?Simulated[^/]*\\.class"))

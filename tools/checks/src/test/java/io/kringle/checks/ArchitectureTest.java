@@ -98,8 +98,7 @@ final class ArchitectureTest {
           .resideOutsideOfPackage("io.kringle.cli..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(
-              "ch.qos.logback..", "picocli..", "com.fasterxml.jackson.dataformat..");
+          .resideInAnyPackage("ch.qos.logback..", "picocli..", "tools.jackson.dataformat..");
 
   /** What a leader does besides replicating its log is handed to it, and not named by it. */
   private static final ArchRule DUTIES_ARE_HANDED_TO_CONSENSUS =

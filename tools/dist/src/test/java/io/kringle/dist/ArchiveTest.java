@@ -2,8 +2,6 @@ package io.kringle.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.Checkout;
 import io.kringle.testkit.FreeAddresses;
@@ -25,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Unpacks the archive that {@code mvn package -Pdist} built, and uses it as an operator would. */
 @Tag("long")
@@ -239,7 +239,7 @@ final class ArchiveTest {
     List<String> listed = new ArrayList<>();
     for (JsonNode component :
         new ObjectMapper().readTree(home.resolve("sbom.json").toFile()).path("components")) {
-      listed.add(component.path("name").asText() + "-" + component.path("version").asText());
+      listed.add(component.path("name").asString() + "-" + component.path("version").asString());
     }
 
     assertThat(listed).noneMatch(name -> name.startsWith("junit"));
@@ -252,8 +252,8 @@ final class ArchiveTest {
 
     assertThat(sbom).content().doesNotContain("BUSL");
     assertThat(new ObjectMapper().readTree(sbom.toFile()).path("components"))
-        .filteredOn(component -> component.path("group").asText().equals("com.typesafe.akka"))
-        .extracting(component -> component.at("/licenses/0/license/id").asText())
+        .filteredOn(component -> component.path("group").asString().equals("com.typesafe.akka"))
+        .extracting(component -> component.at("/licenses/0/license/id").asString())
         .containsOnly("Apache-2.0");
     assertThat(sbom).content().contains("docs/reference/dependencies.md#the-licence-of-akka");
   }

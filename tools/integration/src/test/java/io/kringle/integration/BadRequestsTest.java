@@ -2,8 +2,6 @@ package io.kringle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.ring.Endpoint;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
@@ -22,6 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Requests that are wrong, byte for byte: each gets its problem document, and the node stays. */
 @Tag("long")
@@ -78,8 +78,8 @@ class BadRequestsTest {
     String body = answer.substring(answer.indexOf("\r\n\r\n") + 4);
     JsonNode problem = new ObjectMapper().readTree(body.substring(body.indexOf('{')));
     assertThat(problem.path("status").asInt()).isEqualTo(status);
-    assertThat(problem.path("title").asText()).isNotEmpty();
-    assertThat(problem.path("detail").asText()).isNotEmpty();
+    assertThat(problem.path("title").asString()).isNotEmpty();
+    assertThat(problem.path("detail").asString()).isNotEmpty();
   }
 
   private static void assertProblem(HttpResponse<String> response, int status) throws IOException {
@@ -230,6 +230,6 @@ class BadRequestsTest {
     assertThat(web.put("/v1/kv/one%2Ftwo", "slash").statusCode()).isEqualTo(201);
     assertThat(web.put("/v1/kv/one%252Ftwo", "percent").statusCode()).isEqualTo(201);
     assertThat(web.get("/v1/kv/one%2ftwo").body()).isEqualTo("slash");
-    assertThat(web.json("/v1/locate/one%2Ftwo").path("key").asText()).isEqualTo("one/two");
+    assertThat(web.json("/v1/locate/one%2Ftwo").path("key").asString()).isEqualTo("one/two");
   }
 }

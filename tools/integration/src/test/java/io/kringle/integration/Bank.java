@@ -2,7 +2,6 @@ package io.kringle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.testkit.Await;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -17,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Transfers money in transactions through random nodes. The accounts start at zero, so every read
@@ -109,7 +109,7 @@ final class Bank implements AutoCloseable {
 
   private static Entry entry(JsonNode result) {
     return new Entry(
-        result.path("key").asText(),
+        result.path("key").asString(),
         result.path("version").asLong(),
         result.path("value").asLong());
   }

@@ -53,7 +53,7 @@ class BlobThroughKillsTest {
               ring.web("source")
                   .at("/v1/blobs?copies=1")
                   .POST(BodyPublishers.ofByteArray(content)));
-      assertThat(Web.json(stored).path("id").asText()).as(stored.body()).isEqualTo(id);
+      assertThat(Web.json(stored).path("id").asString()).as(stored.body()).isEqualTo(id);
 
       CompletableFuture<?> aborted = Web.sendAsync(ring.web("receiver").at(path));
       double before =

@@ -1,7 +1,5 @@
 package io.kringle.integration;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Conflict;
 import io.kringle.testkit.history.Operation.Failed;
@@ -25,6 +23,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Asks nodes by HTTP, and notes what was asked and told. Times are those of {@link
@@ -114,7 +114,7 @@ final class HttpOperation {
   private static Answer unavailable(HttpResponse<String> response, Invocation call)
       throws IOException {
     JsonNode problem = JSON.readTree(response.body());
-    return problem.path("type").asText().equals("urn:kringle:unavailable")
+    return problem.path("type").asString().equals("urn:kringle:unavailable")
         ? new Answer(call, new Failed())
         : withoutAnswer(call);
   }

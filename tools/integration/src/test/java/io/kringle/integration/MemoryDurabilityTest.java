@@ -87,13 +87,13 @@ class MemoryDurabilityTest {
   void restartedSingleNodeFoundsNewEmptyRing() {
     JvmNode alone = processes.start("a", "--config", config);
     new Web(alone).put("/v1/kv/key", "value");
-    String ring = new Web(alone).json("/v1/ring").path("ringId").asText();
+    String ring = new Web(alone).json("/v1/ring").path("ringId").asString();
     alone.kill();
 
     JvmNode again = processes.start("a", "--config", config);
 
     assertThat(again.id()).isEqualTo(alone.id());
-    assertThat(new Web(again).json("/v1/ring").path("ringId").asText()).isNotEqualTo(ring);
+    assertThat(new Web(again).json("/v1/ring").path("ringId").asString()).isNotEqualTo(ring);
     assertThat(new Web(again).get("/v1/kv/key").statusCode()).isEqualTo(404);
     assertThat(new Web(again).put("/v1/kv/key", "anew").statusCode()).isEqualTo(201);
   }

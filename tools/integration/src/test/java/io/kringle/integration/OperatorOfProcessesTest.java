@@ -2,7 +2,6 @@ package io.kringle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.testkit.Await;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -11,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** What an operator reads through {@code kill -9}, and what a load balancer is told. */
 @Tag("long")
@@ -49,13 +49,13 @@ final class OperatorOfProcessesTest {
       assertThat(last.get("/readyz").statusCode()).isEqualTo(503);
       JsonNode problems = last.json("/healthz").path("problems");
       assertThat(problems)
-          .extracting(JsonNode::asText)
+          .extracting(JsonNode::asString)
           .anyMatch(line ->
               line.contains("has had no established leader for")
                   && line.contains(ring.node(survivors.get(1)).listen() + " is unreachable"));
       last.json("/v1/ring/nodes")
           .path("arcs")
-          .forEach(arc -> assertThat(arc.path("health").asText()).isEqualTo("unavailable"));
+          .forEach(arc -> assertThat(arc.path("health").asString()).isEqualTo("unavailable"));
     }
   }
 

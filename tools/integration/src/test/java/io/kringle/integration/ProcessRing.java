@@ -1,6 +1,5 @@
 package io.kringle.integration;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.Main;
 import io.kringle.ring.Id;
 import io.kringle.testkit.Await;
@@ -16,6 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A ring of processes with names. One that starts again has the data and the addresses that it had.
@@ -114,7 +114,7 @@ final class ProcessRing implements AutoCloseable {
 
   /** The name of the node that leads a key, as another node sees it. */
   String leader(String key, String seenBy) {
-    String id = web(seenBy).json("/v1/locate/" + key).path("leader").asText();
+    String id = web(seenBy).json("/v1/locate/" + key).path("leader").asString();
     return nodes.keySet().stream()
         .filter(name -> node(name).id().equals(id))
         .findFirst()
@@ -143,13 +143,13 @@ final class ProcessRing implements AutoCloseable {
     boolean leads = false;
     for (JsonNode arc : self.path("arcs")) {
       Set<String> members = new TreeSet<>();
-      arc.path("members").forEach(member -> members.add(member.path("id").asText()));
-      if (!members.equals(keepers(Id.ofHex(arc.path("from").asText())))
+      arc.path("members").forEach(member -> members.add(member.path("id").asString()));
+      if (!members.equals(keepers(Id.ofHex(arc.path("from").asString())))
           || !arc.path("learners").isEmpty()
-          || !arc.path("health").asText().equals("ok")) {
+          || !arc.path("health").asString().equals("ok")) {
         return false;
       }
-      leads |= arc.path("leader").asText().equals(self.path("id").asText());
+      leads |= arc.path("leader").asString().equals(self.path("id").asString());
     }
     return leads && node.json("/v1/ring/nodes").path("nodes").size() == live;
   }

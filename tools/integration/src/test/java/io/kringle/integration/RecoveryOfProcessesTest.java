@@ -2,7 +2,6 @@ package io.kringle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Two of three processes are gone, and the operator says that it is for good. */
 @Tag("long")
@@ -31,10 +31,10 @@ class RecoveryOfProcessesTest {
   private static List<String> arcs(Web node, String health) {
     List<String> numbers = new ArrayList<>();
     for (JsonNode arc : node.json("/v1/ring/nodes").path("arcs")) {
-      if (!arc.path("health").asText().equals(health)) {
+      if (!arc.path("health").asString().equals(health)) {
         return new ArrayList<>();
       }
-      numbers.add(arc.path("number").asText());
+      numbers.add(arc.path("number").asString());
     }
     return numbers;
   }
@@ -56,13 +56,13 @@ class RecoveryOfProcessesTest {
   private static boolean hasEverything(Web node, String id) {
     for (JsonNode arc : node.json("/v1/ring/nodes").path("arcs")) {
       boolean follows =
-          arc.path("members").findValuesAsText("id").contains(id)
-              && !arc.path("leader").asText().equals(id);
+          arc.path("members").findValuesAsString("id").contains(id)
+              && !arc.path("leader").asString().equals(id);
       if (follows
           && arc.path("lags")
               .valueStream()
               .noneMatch(lag ->
-                  lag.path("member").asText().equals(id) && lag.path("entries").asLong() == 0)) {
+                  lag.path("member").asString().equals(id) && lag.path("entries").asLong() == 0)) {
         return false;
       }
     }

@@ -31,7 +31,7 @@ class ReplacedDisksTest {
           Web.json(
                   Web.send(ring.web("a").at("/v1/blobs").POST(BodyPublishers.ofByteArray(content))))
               .path("id")
-              .asText();
+              .asString();
 
       for (String name : NAMES) {
         JvmNode other = ring.node(name.equals("a") ? "b" : "a");

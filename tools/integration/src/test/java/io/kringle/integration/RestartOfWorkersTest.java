@@ -2,7 +2,6 @@ package io.kringle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.integration.WorkingNode.Attempt;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.TestSize;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Nodes that are restarted one after the other while each of them runs tasks. */
 @Tag("long")

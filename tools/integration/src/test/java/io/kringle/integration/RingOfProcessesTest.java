@@ -2,7 +2,6 @@ package io.kringle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
 import java.io.IOException;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The life of one ring of three processes, chapter by chapter: starting them takes longest, so each

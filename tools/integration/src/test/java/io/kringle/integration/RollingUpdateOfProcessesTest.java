@@ -66,7 +66,7 @@ final class RollingUpdateOfProcessesTest {
     blob =
         Web.json(Web.send(web.at("/v1/blobs").POST(BodyPublishers.ofByteArray(content))))
             .path("id")
-            .asText();
+            .asString();
   }
 
   private void assertNothingIsLost() {

@@ -50,9 +50,9 @@ class StartTogetherTest {
           .until(() ->
               nodes.stream()
                   .allMatch(node -> node.json("/v1/ring/nodes").path("nodes").size() == count));
-      assertThat(nodes.stream().map(node -> node.json("/v1/ring").path("ringId").asText()))
+      assertThat(nodes.stream().map(node -> node.json("/v1/ring").path("ringId").asString()))
           .doesNotContain("")
-          .containsOnly(nodes.get(0).json("/v1/ring").path("ringId").asText());
+          .containsOnly(nodes.get(0).json("/v1/ring").path("ringId").asString());
       Await.await()
           .untilAsserted(() -> {
             HttpResponse<String> put = nodes.get(0).put("/v1/kv/key", "value");

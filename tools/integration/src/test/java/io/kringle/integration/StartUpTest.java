@@ -100,9 +100,9 @@ class StartUpTest {
   void refusesDataFromDifferentRingThanSeeds() throws IOException, InterruptedException {
     String other;
     try (JvmNode elsewhere = processes.start("elsewhere")) {
-      other = new Web(elsewhere).json("/v1/ring").path("ringId").asText();
+      other = new Web(elsewhere).json("/v1/ring").path("ringId").asString();
     }
-    String ring = new Web(running).json("/v1/ring").path("ringId").asText();
+    String ring = new Web(running).json("/v1/ring").path("ringId").asString();
     assertThat(other).hasSize(40).isNotEqualTo(ring);
 
     Ended ended =

@@ -2,7 +2,6 @@ package io.kringle.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.integration.TopicReader.Heard;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.TestSize;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Five nodes with a subscriber on each, and publishers; the topic's root is killed and started
@@ -86,7 +86,7 @@ class TopicThroughKillsTest {
     String root = ring.leader(TOPIC, "a");
     List<String> members = new ArrayList<>();
     for (JsonNode member : ring.web("a").json("/v1/locate/" + TOPIC).path("members")) {
-      members.add(member.path("id").asText());
+      members.add(member.path("id").asString());
     }
     String another =
         NAMES.stream()

@@ -1,6 +1,5 @@
 package io.kringle.integration;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Publishers by HTTP, each with one message in flight. Each keeps to its node until that fails it,
@@ -146,7 +146,7 @@ final class TopicWriters {
 
     private void refused(String text, HttpResponse<String> response) {
       JsonNode problem = Web.json(response);
-      switch (problem.path("type").asText()) {
+      switch (problem.path("type").asString()) {
         case "urn:kringle:unavailable", "urn:kringle:overloaded" -> again(text);
         case "urn:kringle:outcome-unknown", "urn:kringle:closed" -> goOn(text);
         default -> ended.completeExceptionally(new AssertionError(problem.toString()));

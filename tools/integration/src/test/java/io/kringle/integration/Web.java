@@ -1,7 +1,5 @@
 package io.kringle.integration;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
 import java.io.IOException;
@@ -12,6 +10,9 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** HTTP to the node of a process. */
 final class Web {
@@ -92,7 +93,7 @@ final class Web {
   static JsonNode json(HttpResponse<String> response) {
     try {
       return JSON.readTree(response.body());
-    } catch (IOException notJson) {
+    } catch (JacksonException notJson) {
       throw new AssertionError(response.body(), notJson);
     }
   }

@@ -1,25 +1,9 @@
 package io.kringle.http.model;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.EnumNamingStrategies;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import io.kringle.Headers;
 import io.kringle.QueueLimits;
 import java.io.IOException;
@@ -30,6 +14,21 @@ import java.util.BitSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.EnumNamingStrategies;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.std.ToStringSerializer;
 
 /**
  * Converts between JSON and the Java records of the HTTP API, which are those of the Java API
@@ -48,20 +47,21 @@ import java.util.function.Function;
  */
 public final class HttpJson {
   /** Ignores unknown fields, so that a client can read the responses of a newer node. */
-  public static final ObjectMapper MAPPER =
+  public static final JsonMapper MAPPER =
       JsonMapper.builder()
-          .addModule(new Jdk8Module())
+          .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
+          .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .addModule(scalars())
           .addModule(ApiFields.module())
           .propertyNamingStrategy(new ApiFields.Naming())
-          .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+          .changeDefaultVisibility(each -> each.withIsGetterVisibility(Visibility.NONE))
           .withConfigOverride(
-              Map.class, maps -> maps.setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
+              Map.class,
+              maps -> maps.setNullHandling(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
           .enumNamingStrategy(EnumNamingStrategies.KEBAB_CASE)
-          .defaultPropertyInclusion(
+          .changeDefaultPropertyInclusion(_ ->
               JsonInclude.Value.construct(
                   JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS))
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .build();
 
   private static final double NANOS_PER_MILLI = 1e6;
@@ -71,7 +71,7 @@ public final class HttpJson {
   public static byte[] write(Object document) {
     try {
       return MAPPER.writeValueAsBytes(document);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalArgumentException("cannot serialize " + document.getClass(), e);
     }
   }
@@ -82,7 +82,11 @@ public final class HttpJson {
    * @throws IOException if the bytes are not a JSON document of that type
    */
   public static <T> T read(byte[] json, Class<T> type) throws IOException {
-    return MAPPER.readValue(json, type);
+    try {
+      return MAPPER.readValue(json, type);
+    } catch (JacksonException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   /** Returns the text of an enum constant in JSON. */
@@ -93,10 +97,10 @@ public final class HttpJson {
   private static SimpleModule scalars() {
     return new SimpleModule("scalars")
         .addSerializer(Instant.class, ToStringSerializer.instance)
-        .addDeserializer(Instant.class, reading(in -> Instant.parse(in.getText())))
+        .addDeserializer(Instant.class, reading(in -> Instant.parse(in.getString())))
         .addSerializer(QueueLimits.Rate.class, ToStringSerializer.instance)
         .addDeserializer(
-            QueueLimits.Rate.class, reading(in -> QueueLimits.Rate.parse(in.getText())))
+            QueueLimits.Rate.class, reading(in -> QueueLimits.Rate.parse(in.getString())))
         .addSerializer(Duration.class, writing(Duration::toMillis))
         .addDeserializer(Duration.class, reading(HttpJson::duration))
         .addSerializer(
@@ -113,46 +117,40 @@ public final class HttpJson {
         .addDeserializer(byte[].class, reading(HttpJson::bytes));
   }
 
-  private static Duration duration(JsonParser in) throws IOException {
+  private static Duration duration(JsonParser in) {
     return in.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
         ? Duration.ofNanos(Math.round(in.getDoubleValue() * NANOS_PER_MILLI))
         : Duration.ofMillis(in.getLongValue());
   }
 
-  private static byte[] bytes(JsonParser in) throws IOException {
+  private static byte[] bytes(JsonParser in) {
     return in.hasToken(JsonToken.VALUE_STRING)
         ? in.getBinaryValue()
         : in.readValueAs(JsonBytes.class).bytes().orElse(new byte[0]);
   }
 
-  private interface Reader<T> {
-    T read(JsonParser in) throws IOException;
-  }
-
-  private static <T> JsonDeserializer<T> reading(Reader<T> reader) {
-    return new JsonDeserializer<>() {
+  private static <T> ValueDeserializer<T> reading(Function<JsonParser, T> reader) {
+    return new ValueDeserializer<>() {
       @Override
-      public T deserialize(JsonParser in, DeserializationContext context) throws IOException {
-        return reader.read(in);
+      public T deserialize(JsonParser in, DeserializationContext context) {
+        return reader.apply(in);
       }
     };
   }
 
-  private static <T> JsonSerializer<T> writing(Function<T, Object> form) {
-    return new JsonSerializer<>() {
+  private static <T> ValueSerializer<T> writing(Function<T, Object> form) {
+    return new ValueSerializer<>() {
       @Override
-      public void serialize(T value, JsonGenerator out, SerializerProvider provider)
-          throws IOException {
-        provider.defaultSerializeValue(form.apply(value), out);
+      public void serialize(T value, JsonGenerator out, SerializationContext provider) {
+        provider.writeValue(out, form.apply(value));
       }
     };
   }
 
   /** Writes a duration that is often shorter than a millisecond. */
-  public static final class FractionalMillis extends JsonSerializer<Duration> {
+  public static final class FractionalMillis extends ValueSerializer<Duration> {
     @Override
-    public void serialize(Duration value, JsonGenerator out, SerializerProvider provider)
-        throws IOException {
+    public void serialize(Duration value, JsonGenerator out, SerializationContext provider) {
       out.writeNumber(value.toNanos() / NANOS_PER_MILLI);
     }
   }

@@ -5,10 +5,6 @@ import static io.kringle.http.model.HttpJson.MAPPER;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.Headers;
 import io.kringle.QueueLimits;
 import io.kringle.http.model.HttpJson;
@@ -21,6 +17,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Derives JSON Schemas (draft 2020-12) from Java types. The names of fields and enum constants come
@@ -134,7 +134,7 @@ final class JsonSchemas {
 
   private void addFields(ObjectNode schema, JavaType type, Use use) {
     for (BeanPropertyDefinition field :
-        MAPPER.getSerializationConfig().introspect(type).findProperties()) {
+        MAPPER._serializationContext().introspectBeanDescription(type).findProperties()) {
       if (!field.couldSerialize()) {
         continue;
       }

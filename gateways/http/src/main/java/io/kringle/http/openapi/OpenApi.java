@@ -2,8 +2,6 @@ package io.kringle.http.openapi;
 
 import static io.kringle.http.model.HttpJson.MAPPER;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.model.ProblemJson;
 import io.kringle.http.openapi.JsonSchemas.Use;
@@ -18,6 +16,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Describes HTTP routes as an OpenAPI 3.1 document. */
 public final class OpenApi {

@@ -1,12 +1,12 @@
 package io.kringle.http.route;
 
-import com.fasterxml.jackson.core.JsonParser;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.Utf8;
 import io.netty.handler.codec.http.HttpRequest;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 
 /** Parses and guesses values of {@code Content-Type} (RFC 9110, section 8.3). */
 public final class ContentType {
@@ -52,11 +52,9 @@ public final class ContentType {
         return TEXT;
       }
       parser.skipChildren();
-      if (parser.hasTextCharacters()) {
-        parser.getTextLength();
-      }
+      parser.finishToken();
       return parser.nextToken() == null ? JSON : TEXT;
-    } catch (IOException notJson) {
+    } catch (JacksonException notJson) {
       return TEXT;
     }
   }

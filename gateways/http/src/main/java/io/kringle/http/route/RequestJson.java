@@ -2,56 +2,60 @@ package io.kringle.http.route;
 
 import static io.kringle.http.route.ProblemException.badRequest;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.CoercionAction;
-import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.JsonBytes;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.CoercionAction;
+import tools.jackson.databind.cfg.CoercionInputShape;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Parses the JSON bodies of HTTP requests into Java records. Rejects unknown, duplicate, null and
  * mistyped fields with 400: an ignored field could drop a condition or widen a token.
  */
 public final class RequestJson {
-  private static final ObjectMapper STRICT =
-      HttpJson.MAPPER
-          .copy()
-          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-
   /** Enough for the largest batch. A token of one byte takes about forty in a parsed tree. */
   private static final int MAX_TOKENS = 1 << 17;
 
-  static {
-    STRICT
-        .getFactory()
-        .setStreamReadConstraints(
-            StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build());
-    for (CoercionInputShape shape : CoercionInputShape.values()) {
-      STRICT.coercionConfigDefaults().setCoercion(shape, CoercionAction.Fail);
-    }
-  }
+  private static final ObjectMapper PARSER =
+      new JsonMapper(
+          JsonFactory.builder()
+              .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+              .streamReadConstraints(
+                  StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
+              .build());
+
+  private static final ObjectMapper STRICT =
+      HttpJson.MAPPER
+          .rebuild()
+          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .withCoercionConfigDefaults(all -> {
+            for (CoercionInputShape shape : CoercionInputShape.values()) {
+              all.setCoercion(shape, CoercionAction.Fail);
+            }
+          })
+          .build();
 
   private RequestJson() {}
 
   /** Parses a body. An empty body counts as an empty object. */
   public static <T> T parse(byte[] body, Class<T> type) {
     try {
-      JsonNode tree = body.length == 0 ? STRICT.createObjectNode() : STRICT.readTree(body);
+      JsonNode tree = body.length == 0 ? STRICT.createObjectNode() : PARSER.readTree(body);
       if (!tree.isObject() || hasNull(tree)) {
         throw badRequest("the body must be a JSON object without null values");
       }
@@ -64,7 +68,7 @@ public final class RequestJson {
       throw badRequest(
           "the body is not valid JSON for this route: it has too many elements, or one that is too"
               + " long or too deeply nested");
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw badRequest("the body is not valid JSON, or has a number that is out of range");
     }
   }
@@ -88,11 +92,11 @@ public final class RequestJson {
     return json.isNull() || json.valueStream().anyMatch(RequestJson::hasNull);
   }
 
-  private static String path(JsonMappingException e) {
+  private static String path(DatabindException e) {
     String path =
         e.getPath().stream()
             .map(step ->
-                step.getIndex() < 0 ? "." + step.getFieldName() : "[" + step.getIndex() + "]")
+                step.getIndex() < 0 ? "." + step.getPropertyName() : "[" + step.getIndex() + "]")
             .collect(Collectors.joining());
     return path.isEmpty() ? "the body" : path.substring(1);
   }

@@ -19,8 +19,8 @@ final class HalfClosedSockets {
   private HalfClosedSockets() {}
 
   /**
-   * Sets a flag that Netty never clears, and has no public method for. Netty 4.1 always sets it. An
-   * edge-triggered socket also reports a reset only once, instead of keeping the thread busy.
+   * Sets a flag that Netty never clears, and has no public method for. An edge-triggered socket
+   * also reports a reset only once, instead of keeping the thread busy.
    */
   static void keepRegistered(Channel channel) {
     if (channel instanceof EpollSocketChannel && channel.isActive()) {

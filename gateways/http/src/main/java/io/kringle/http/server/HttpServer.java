@@ -9,11 +9,12 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.util.NettyRuntime;
@@ -67,17 +68,11 @@ public final class HttpServer {
             return new ServerThread(task, name);
           }
         };
-    threads = eventLoops(count, factory);
-  }
-
-  // Justification: the replacements of Netty 4.2 are missing in the 4.1 that Spring Boot 3 imposes.
-  @SuppressWarnings("deprecation")
-  private static EventLoopGroup eventLoops(int count, DefaultThreadFactory factory) {
-    // A conditional expression would name their common superclass, which Netty 4.1 lacks.
-    if (Epoll.isAvailable()) {
-      return new EpollEventLoopGroup(count, factory);
-    }
-    return new NioEventLoopGroup(count, factory);
+    threads =
+        new MultiThreadIoEventLoopGroup(
+            count,
+            factory,
+            Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
   }
 
   /**

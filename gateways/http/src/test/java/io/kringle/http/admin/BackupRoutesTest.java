@@ -48,7 +48,7 @@ final class BackupRoutesTest {
     Reply reply = gateway.send("POST /v1/backup" + query, cursor);
 
     assertThat(service.calls()).containsExactly(method + arguments);
-    assertThat(reply.json().path("base64").asText()).isEqualTo("/wA=");
+    assertThat(reply.json().path("base64").asString()).isEqualTo("/wA=");
     assertThat(HttpJson.read(reply.text().getBytes(UTF_8), BackupService.Page.class))
         .usingRecursiveComparison()
         .isEqualTo(page);

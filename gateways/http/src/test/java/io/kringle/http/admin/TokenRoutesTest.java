@@ -2,7 +2,6 @@ package io.kringle.http.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.KringleClock;
 import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 final class TokenRoutesTest {
   private final FakeGateway gateway = new FakeGateway();
@@ -44,10 +44,10 @@ final class TokenRoutesTest {
   @Test
   void theSecretIsShownOnlyAtCreation() {
     Reply created = create("");
-    String id = created.json().path("id").asText();
+    String id = created.json().path("id").asString();
 
     assertThat(created.status()).isEqualTo(201);
-    assertThat(created.json().path("token").asText()).startsWith("kringle_" + id + "_");
+    assertThat(created.json().path("token").asString()).startsWith("kringle_" + id + "_");
     assertThat(created.response().header("Location")).contains("/v1/tokens/" + id);
     assertThat(created.response().header("Cache-Control")).contains("no-store");
     assertThat(gateway.send("GET /v1/tokens").text()).contains(id).doesNotContain("kringle_");
@@ -95,8 +95,8 @@ final class TokenRoutesTest {
   void aTokenExpiresOnlyOnRequest() {
     JsonNode token = create(",'expires':'2h'").json();
 
-    assertThat(Instant.parse(token.path("expires").asText()))
-        .isEqualTo(Instant.parse(token.path("created").asText()).plus(Duration.ofHours(2)));
+    assertThat(Instant.parse(token.path("expires").asString()))
+        .isEqualTo(Instant.parse(token.path("created").asString()).plus(Duration.ofHours(2)));
     assertThat(create("").json().has("expires")).isFalse();
   }
 
@@ -106,8 +106,8 @@ final class TokenRoutesTest {
     Instant end = Instant.ofEpochSecond(Instant.now().getEpochSecond()).plus(Duration.ofDays(1));
     callWithTokenUntil(end);
 
-    assertThat(Instant.parse(create("").json().path("expires").asText())).isEqualTo(end);
-    assertThat(Instant.parse(create(",'expires':'1h'").json().path("expires").asText()))
+    assertThat(Instant.parse(create("").json().path("expires").asString())).isEqualTo(end);
+    assertThat(Instant.parse(create(",'expires':'1h'").json().path("expires").asString()))
         .isBefore(end);
     create(",'expires':'2d'").assertProblem(403, "cannot create a token that expires later");
     callWithTokenUntil(Instant.EPOCH);
@@ -117,7 +117,7 @@ final class TokenRoutesTest {
   @ParameterizedTest
   @ValueSource(strings = {"id", "token"})
   void aTokenIsRevokedOnceByItsIdOrItsText(String field) {
-    String request = "DELETE /v1/tokens/" + create("").json().path(field).asText();
+    String request = "DELETE /v1/tokens/" + create("").json().path(field).asString();
 
     assertThat(gateway.send(request).status()).isEqualTo(204);
     gateway.send(request).assertProblem(404, "no token has the id");

@@ -3,11 +3,9 @@ package io.kringle.http.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A response, as its client would read it. */
 public record Reply(Response response) {
@@ -20,11 +18,7 @@ public record Reply(Response response) {
   }
 
   public JsonNode json() {
-    try {
-      return new ObjectMapper().readTree(response.body());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return new ObjectMapper().readTree(response.body());
   }
 
   public ResponseStream stream() {
@@ -43,6 +37,6 @@ public record Reply(Response response) {
 
   public void assertProblem(int status, String detail) {
     assertThat(status()).as(text()).isEqualTo(status);
-    assertThat(json().path("detail").asText()).contains(detail);
+    assertThat(json().path("detail").asString()).contains(detail);
   }
 }

@@ -1,10 +1,5 @@
 package io.kringle.spring.cache;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.KringleCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,6 +22,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.LinkedCaseInsensitiveMap;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Converts cached values to JSON that names their class, because Spring does not tell a cache which
@@ -69,6 +70,8 @@ record CacheValues(ObjectMapper mapper, AllowedTypes types, Predicate<@Nullable 
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (JsonGenerator json = mapper.createGenerator(bytes)) {
       write(value, json);
+    } catch (JacksonException e) {
+      throw new IOException(e.getMessage(), e);
     }
     if (value != null && !isResult.test(value)) {
       types.expect(
@@ -161,6 +164,8 @@ record CacheValues(ObjectMapper mapper, AllowedTypes types, Predicate<@Nullable 
                 + "; declare collections as List, Set or Map");
       }
       return value;
+    } catch (JacksonException e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 
@@ -168,7 +173,7 @@ record CacheValues(ObjectMapper mapper, AllowedTypes types, Predicate<@Nullable 
     if (json.hasToken(JsonToken.VALUE_NULL)) {
       return null;
     }
-    String kind = json.hasToken(JsonToken.START_ARRAY) ? json.nextTextValue() : null;
+    String kind = json.hasToken(JsonToken.START_ARRAY) ? json.nextStringValue() : null;
     if (kind == null) {
       throw new IOException("the cached JSON does not name the type of its value");
     }

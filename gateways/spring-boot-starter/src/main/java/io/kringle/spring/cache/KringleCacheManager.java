@@ -1,6 +1,5 @@
 package io.kringle.spring.cache;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.CacheOptions;
 import io.kringle.KringleCaches;
 import io.kringle.KringleClock;
@@ -15,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.util.ClassUtils;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Provides Spring caches that all nodes of a ring share. A cache and its meters are created on

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CacheValuesTest {
   private final CacheValues values =
       new CacheValues(
-          DefaultMapper.create(),
+          DefaultMapper.INSTANCE,
           new AllowedTypes(List.of("io.kringle.spring.cache"), Stream::empty, null),
           value -> true);
 

@@ -62,7 +62,7 @@ final class RingCacheTest {
     return new KringleCacheManager(
         ring.node(node).caches(),
         ring.node(node).clock(),
-        DefaultMapper.create(),
+        DefaultMapper.INSTANCE,
         new Binder(new MapConfigurationPropertySource(properties))
             .bindOrCreate("", KringleCacheProperties.class),
         new CachedMethods(),

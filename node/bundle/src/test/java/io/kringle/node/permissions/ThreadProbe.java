@@ -1,6 +1,5 @@
 package io.kringle.node.permissions;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.JacksonCodec;
 import io.kringle.Kringle;
 import io.kringle.KringleCodec;
@@ -22,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import tools.jackson.databind.ObjectMapper;
 
 /** Records on which threads a node runs the callbacks, functions and codec that it is given. */
 final class ThreadProbe {

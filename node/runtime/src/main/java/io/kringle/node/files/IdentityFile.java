@@ -1,9 +1,5 @@
 package io.kringle.node.files;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.KringleException;
 import io.kringle.node.config.Release;
 import io.kringle.node.spi.ApiFailures;
@@ -13,6 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads and writes {@code identity.json} in a data directory. Every error is a {@link
@@ -51,6 +51,8 @@ final class IdentityFile {
   boolean saysRecordsGoAside() {
     try {
       return json().path(ASIDE).asBoolean();
+    } catch (JacksonException corrupt) {
+      throw ApiFailures.cannotStart(file + " is corrupt: " + REMEDY, corrupt);
     } catch (IOException unreadable) {
       throw NodeFiles.failure("cannot read " + file, unreadable);
     }
@@ -72,7 +74,7 @@ final class IdentityFile {
           format,
           from.isInt() ? OptionalInt.of(from.intValue()) : OptionalInt.empty(),
           from.isInt() && json.path(UPGRADING).asBoolean());
-    } catch (JsonProcessingException corrupt) {
+    } catch (JacksonException corrupt) {
       throw ApiFailures.cannotStart(file + " is corrupt: " + REMEDY, corrupt);
     } catch (IOException unreadable) {
       throw NodeFiles.failure("cannot read " + file, unreadable);
@@ -88,9 +90,9 @@ final class IdentityFile {
             "cannot read " + file + ": the field 'incarnation' is missing or is not an integer");
       }
       Optional<Id> ringId =
-          Optional.ofNullable(json.get("ringId")).map(node -> Id.ofHex(node.asText()));
-      return new Identity(Id.ofHex(json.path("id").asText()), incarnation.asLong(), ringId);
-    } catch (JsonProcessingException | IllegalArgumentException corrupt) {
+          Optional.ofNullable(json.get("ringId")).map(node -> Id.ofHex(node.asString()));
+      return new Identity(Id.ofHex(json.path("id").asString()), incarnation.asLong(), ringId);
+    } catch (JacksonException | IllegalArgumentException corrupt) {
       throw ApiFailures.cannotStart(file + " is corrupt: " + REMEDY, corrupt);
     } catch (IOException unreadable) {
       throw NodeFiles.failure("cannot read " + file, unreadable);

@@ -1,9 +1,5 @@
 package io.kringle.node.files;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.kringle.common.io.AtomicFile;
 import io.kringle.common.io.FileFailures;
 import io.kringle.common.io.Logs;
@@ -18,6 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
 
 /**
  * Saves a node's known peers for its next start. Errors are only logged: an unreadable file is
@@ -46,7 +46,7 @@ public final class PeersFile {
         peers.add(read(peer));
       }
       return new RememberedPeers(peers);
-    } catch (JsonProcessingException | IllegalArgumentException corrupt) {
+    } catch (JacksonException | IllegalArgumentException corrupt) {
       LOG.warn("ignoring unreadable {}: it is corrupt, and the node will write it again", file);
     } catch (IOException unreadable) {
       LOG.warn("ignoring unreadable {}: {}", file, FileFailures.explain(unreadable));
@@ -86,8 +86,8 @@ public final class PeersFile {
   private static RememberedPeers.Remembered read(JsonNode json) {
     Peer peer =
         new Peer(
-            Id.ofHex(json.path("id").asText()),
-            Endpoint.parse(json.path("endpoint").asText()),
+            Id.ofHex(json.path("id").asString()),
+            Endpoint.parse(json.path("endpoint").asString()),
             json.path("incarnation").asLong());
     return new RememberedPeers.Remembered(
         peer,

@@ -121,6 +121,11 @@ public final class NodeBuilder implements KringleBuilder {
     }
   }
 
+  /** Returns whether the application has chosen a codec. */
+  public boolean hasCodec() {
+    return payloadTypes.codec().isPresent();
+  }
+
   @Override
   public KringleBuilder codec(KringleCodec codec) {
     payloadTypes = new PayloadTypes(Optional.of(codec));

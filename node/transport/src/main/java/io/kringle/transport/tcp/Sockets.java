@@ -19,11 +19,13 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
-import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -50,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 // Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Sockets {
-  /** Netty's default depends on its version, and each allocator in use keeps memory of its own. */
+  /** Each allocator in use keeps memory of its own, so the node names one everywhere. */
   static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
 
   private static final int PORT_RETRIES = 3;
@@ -80,24 +82,13 @@ final class Sockets {
   Sockets(EventLoop loop, TcpConfig.Timeouts timeouts, Encryption encryption) {
     this.loop = loop;
     this.encryption = encryption;
-    this.epoll = isEpoll(loop);
+    this.epoll = loop instanceof IoEventLoop io && io.isIoType(EpollIoHandler.class);
     this.connectMillis = Math.toIntExact(timeouts.connect().toMillis());
   }
 
-  // Justification: the replacements of Netty 4.2 are missing in the 4.1 that Spring Boot 3 imposes.
-  @SuppressWarnings("deprecation")
-  private static boolean isEpoll(EventLoop loop) {
-    return loop.parent() instanceof EpollEventLoopGroup;
-  }
-
-  // Justification: the replacements of Netty 4.2 are missing in the 4.1 that Spring Boot 3 imposes.
-  @SuppressWarnings("deprecation")
   static EventLoopGroup eventLoops(boolean epoll, int threads, ThreadFactory factory) {
-    // A conditional expression would name their common superclass, which Netty 4.1 lacks.
-    if (epoll) {
-      return new EpollEventLoopGroup(threads, factory);
-    }
-    return new NioEventLoopGroup(threads, factory);
+    return new MultiThreadIoEventLoopGroup(
+        threads, factory, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
   }
 
   /**

@@ -2,7 +2,6 @@ package io.kringle.blobs.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.fixtures.GatewayFixture;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The routes of blobs, on a real node. */
 @Tag("integration")
@@ -31,7 +31,7 @@ final class BlobsHttpTest extends GatewayFixture {
   private static String upload(String query, String text) {
     HttpResponse<String> response = send(post("/v1/blobs" + query, text));
     assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
-    return json(response).required("id").asText();
+    return json(response).required("id").asString();
   }
 
   private static String header(HttpResponse<?> response, String name) {
@@ -53,7 +53,7 @@ final class BlobsHttpTest extends GatewayFixture {
       HttpResponse<byte[]> read = CLIENT.send(at(path).build(), BodyHandlers.ofByteArray());
       assertThat(read.body()).isEqualTo(content);
       assertThat(header(read, "Content-Length")).isEqualTo("3000001");
-      assertThat(tag(read)).isEqualTo('"' + json(stored).path("id").asText() + '"');
+      assertThat(tag(read)).isEqualTo('"' + json(stored).path("id").asString() + '"');
     }
   }
 
@@ -155,7 +155,7 @@ final class BlobsHttpTest extends GatewayFixture {
     assertThat(put(path + "?expected=&id=" + one, "").statusCode()).isEqualTo(204);
     assertProblem(put(path + "?expected=&id=" + two, ""), 409);
     assertThat(put(path + "?id=" + two, "").statusCode()).isEqualTo(204);
-    assertThat(json(get(path)).path("id").asText()).isEqualTo(two);
+    assertThat(json(get(path)).path("id").asString()).isEqualTo(two);
 
     assertProblem(delete(path + "?expected=" + one), 409);
     assertThat(delete(path + "?expected=" + two).statusCode()).isEqualTo(204);
@@ -179,8 +179,8 @@ final class BlobsHttpTest extends GatewayFixture {
     assertThat(put(path + "/pin", "").statusCode()).isEqualTo(204);
 
     JsonNode copy = json(get(path + "/status")).at("/nodes/0");
-    assertThat(copy.path("node").asText()).isEqualTo(node.id());
-    assertThat(copy.path("bitmap").asText()).isEqualTo("AQ==");
+    assertThat(copy.path("node").asString()).isEqualTo(node.id());
+    assertThat(copy.path("bitmap").asString()).isEqualTo("AQ==");
     assertThat(copy.path("pinned").asBoolean()).isTrue();
 
     assertThat(delete(path + "/pin").statusCode()).isEqualTo(204);
@@ -201,11 +201,11 @@ final class BlobsHttpTest extends GatewayFixture {
   void theListHasPages() {
     List<String> ids = List.of(upload("", "a"), upload("", "b"), upload("", "c"));
     JsonNode page = json(get("/v1/blobs?limit=2"));
-    List<String> listed = new ArrayList<>(page.findValuesAsText("id"));
+    List<String> listed = new ArrayList<>(page.findValuesAsString("id"));
     assertThat(listed).hasSizeLessThan(3);
     while (page.has("next")) {
-      page = json(get("/v1/blobs?limit=2&after=" + page.path("next").asText()));
-      listed.addAll(page.findValuesAsText("id"));
+      page = json(get("/v1/blobs?limit=2&after=" + page.path("next").asString()));
+      listed.addAll(page.findValuesAsString("id"));
     }
 
     assertThat(listed).containsAll(ids).doesNotHaveDuplicates();

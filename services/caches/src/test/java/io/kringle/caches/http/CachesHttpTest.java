@@ -2,7 +2,6 @@ package io.kringle.caches.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.KringleCache;
 import io.kringle.KringleCaches;
 import io.kringle.fixtures.GatewayFixture;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Caches over HTTP. */
 @Tag("integration")
@@ -73,11 +73,11 @@ final class CachesHttpTest extends GatewayFixture {
 
     JsonNode caches = json(get("/v1/caches?prefix=listed")).path("caches");
 
-    assertThat(caches.findValuesAsText("name")).containsExactly("listed-read", "listed-unread");
+    assertThat(caches.findValuesAsString("name")).containsExactly("listed-read", "listed-unread");
     assertThat(caches.at("/0/entries").asLong()).isEqualTo(1);
     assertThat(caches.at("/0/bytes").asLong()).isBetween(1_000L, 2_000L);
-    assertThat(caches.findValuesAsText("maxBytes")).containsExactly("1000000");
-    assertThat(caches.findValuesAsText("hitRate")).containsExactly("0.75", "0.0");
+    assertThat(caches.findValuesAsString("maxBytes")).containsExactly("1000000");
+    assertThat(caches.findValuesAsString("hitRate")).containsExactly("0.75", "0.0");
     assertProblem(get("/v1/caches?prefix=" + "x".repeat(KringleCaches.MAX_NAME_BYTES + 1)), 400);
   }
 

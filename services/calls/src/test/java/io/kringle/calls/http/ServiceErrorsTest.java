@@ -8,7 +8,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.CallOptions;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /** Expected errors of services, between handlers and callers in Java and over HTTP. */
 @Isolated("it reads the log")
@@ -95,9 +95,9 @@ final class ServiceErrorsTest extends GatewayFixture {
     HttpResponse<String> response =
         send(at("/v1/services/stock/rye?timeout=50s").POST(BodyPublishers.ofString("3")));
     assertProblem(response, 422);
-    assertThat(json(response).path("type").asText()).isEqualTo("urn:kringle:service-error");
-    assertThat(json(response).path("code").asText()).isEqualTo("out-of-stock");
-    assertThat(json(response).path("value").asText()).isEqualTo("{\"available\":2}");
+    assertThat(json(response).path("type").asString()).isEqualTo("urn:kringle:service-error");
+    assertThat(json(response).path("code").asString()).isEqualTo("out-of-stock");
+    assertThat(json(response).path("value").asString()).isEqualTo("{\"available\":2}");
 
     Logs.flush();
     assertThat(log.list).isEmpty();

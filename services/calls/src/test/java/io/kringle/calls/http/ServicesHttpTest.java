@@ -3,7 +3,6 @@ package io.kringle.calls.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Kringle;
 import io.kringle.Registration;
 import io.kringle.fixtures.GatewayFixture;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Services over HTTP: called by clients, and served by them. */
 @Tag("long")
@@ -127,8 +127,8 @@ final class ServicesHttpTest {
     try (StreamWorker worker = worker("/v1/services/upper")) {
       var asked = post("/v1/services/upper/some%20key", "hello");
       JsonNode request = worker.next();
-      assertThat(request.path("key").asText()).isEqualTo("some key");
-      assertThat(request.path("value").asText()).isEqualTo("hello");
+      assertThat(request.path("key").asString()).isEqualTo("some key");
+      assertThat(request.path("value").asString()).isEqualTo("hello");
       assertThat(request.path("timeoutMillis").asLong()).isBetween(1L, 5_000L);
       assertThat(worker.answer(request, "", "HELLO")).isEqualTo(204);
       assertThat(answer(asked).body()).isEqualTo("HELLO");
@@ -147,7 +147,7 @@ final class ServicesHttpTest {
       var asked = post("/v1/services/slow/k?timeout=2s", "hello");
       JsonNode request = worker.next();
       JsonNode over = worker.next();
-      assertThat(over.path("event").asText()).isEqualTo("over");
+      assertThat(over.path("event").asString()).isEqualTo("over");
       assertThat(over.path("number")).isEqualTo(request.path("number"));
       assertThat(worker.answer(request, "", "HELLO")).isEqualTo(404);
       assertThat(answer(asked).statusCode()).isEqualTo(504);
@@ -163,7 +163,7 @@ final class ServicesHttpTest {
       try (StreamWorker going = worker("/v1/services/shared")) {
         one = post("/v1/services/shared/k", "1");
         other = post("/v1/services/shared/k", "2");
-        assertThat(going.next().path("value").asText()).isIn("1", "2");
+        assertThat(going.next().path("value").asString()).isIn("1", "2");
         assertThat(staying.answer(staying.next(), "", "done")).isEqualTo(204);
       }
       assertThat(answer(one).statusCode() + answer(other).statusCode()).isEqualTo(200 + 504);

@@ -3,7 +3,6 @@ package io.kringle.calls.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleFuture;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the hosts of services on a node that stops. */
 @Tag("integration")
@@ -33,7 +33,7 @@ final class StoppingNodeHttpTest {
       assertThat(idle.next().path("reconnect").asBoolean()).isTrue();
       assertThat(busy.answer(request, "", "done")).isEqualTo(204);
       assertThat(call.await()).asString(UTF_8).isEqualTo("done");
-      assertThat(busy.next().path("event").asText()).isEqualTo("ended");
+      assertThat(busy.next().path("event").asString()).isEqualTo("ended");
       Await.join(closed);
     }
   }

@@ -2,7 +2,6 @@ package io.kringle.entities.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.CallOptions;
 import io.kringle.DurableEntity;
 import io.kringle.EntityEffect;
@@ -26,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the routes of entities. */
 @Tag("integration")
@@ -108,8 +108,8 @@ final class EntitiesHttpTest extends GatewayFixture {
     HttpResponse<String> refused = send(adding("k", 101));
 
     assertThat(refused.statusCode()).isEqualTo(422);
-    assertThat(json(refused).get("code").asText()).isEqualTo("too-much");
-    assertThat(json(refused).get("value").asText()).isEqualTo("{\"amount\":100}");
+    assertThat(json(refused).get("code").asString()).isEqualTo("too-much");
+    assertThat(json(refused).get("value").asString()).isEqualTo("{\"amount\":100}");
   }
 
   @Test

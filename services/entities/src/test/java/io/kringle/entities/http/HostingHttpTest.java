@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.CallOptions;
 import io.kringle.EntityType;
 import io.kringle.KringleFuture;
@@ -16,6 +15,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests programs that host durable entities over HTTP. */
 @Tag("integration")
@@ -60,7 +60,7 @@ final class HostingHttpTest extends GatewayFixture {
       first.await();
 
       ask("busy", "next");
-      assertThat(worker.next().path("key").asText()).isEqualTo("ann");
+      assertThat(worker.next().path("key").asString()).isEqualTo("ann");
     }
   }
 

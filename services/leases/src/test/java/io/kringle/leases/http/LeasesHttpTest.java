@@ -3,7 +3,6 @@ package io.kringle.leases.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Lease;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.testkit.Await;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Leases and pools over HTTP. */
 @Tag("integration")
@@ -37,7 +37,7 @@ final class LeasesHttpTest extends GatewayFixture {
 
   private static void assertType(HttpResponse<String> response, int status, String type) {
     assertProblem(response, status);
-    assertThat(json(response).path("type").asText()).isEqualTo("urn:kringle:" + type);
+    assertThat(json(response).path("type").asString()).isEqualTo("urn:kringle:" + type);
   }
 
   private static void awaitWaiters(String lease, int count) {
@@ -58,7 +58,7 @@ final class LeasesHttpTest extends GatewayFixture {
     JsonNode renewed = json(post(first + "/renew"));
     assertThat(renewed.path("validMillis").asLong()).isEqualTo(Duration.ofHours(8).toMillis());
     JsonNode shown = json(get("/v1/leases/a%2Fb"));
-    assertThat(shown.path("holder").asText()).isEqualTo("anna");
+    assertThat(shown.path("holder").asString()).isEqualTo("anna");
     assertThat(shown.path("token")).isEqualTo(renewed.path("token"));
     assertType(post("/v1/leases/a%2Fb?ttl=1h"), 409, "timeout");
     assertType(post("/v1/leases/a%2Fb?ttl=1h&wait=20ms"), 409, "timeout");
@@ -152,13 +152,13 @@ final class LeasesHttpTest extends GatewayFixture {
     assertThat(put("/v1/pools/ips/resources/one", "").statusCode()).isEqualTo(204);
     String path = acquire("/v1/pools/ips?ttl=1h&holder=bo");
     assertType(post("/v1/pools/ips?ttl=1h"), 409, "timeout");
-    assertThat(json(post(path + "/renew")).path("resource").asText()).isEqualTo("one");
-    assertThat(json(get("/v1/pools")).path("pools").get(0).asText()).isEqualTo("ips");
+    assertThat(json(post(path + "/renew")).path("resource").asString()).isEqualTo("one");
+    assertThat(json(get("/v1/pools")).path("pools").get(0).asString()).isEqualTo("ips");
 
     assertThat(delete("/v1/pools/ips/resources/one").statusCode()).isEqualTo(204);
     JsonNode removed = json(get("/v1/pools/ips")).path("resources").get(0);
     assertThat(removed.path("removed").asBoolean()).isTrue();
-    assertThat(removed.path("lease").path("holder").asText()).isEqualTo("bo");
+    assertThat(removed.path("lease").path("holder").asString()).isEqualTo("bo");
     assertThat(delete(path).statusCode()).isEqualTo(204);
     assertThat(json(get("/v1/pools/ips")).path("resources")).isEmpty();
   }
@@ -168,10 +168,10 @@ final class LeasesHttpTest extends GatewayFixture {
     List.of("c", "a", "b").forEach(name -> acquire("/v1/leases/page-" + name + "?ttl=1h"));
     JsonNode first = json(get("/v1/leases?prefix=page-&limit=2"));
     JsonNode last =
-        json(get("/v1/leases?prefix=page-&limit=2&after=" + first.get("next").asText()));
+        json(get("/v1/leases?prefix=page-&limit=2&after=" + first.get("next").asString()));
 
-    assertThat(first.findValuesAsText("name")).containsExactly("page-a", "page-b");
-    assertThat(last.findValuesAsText("name")).containsExactly("page-c");
+    assertThat(first.findValuesAsString("name")).containsExactly("page-a", "page-b");
+    assertThat(last.findValuesAsString("name")).containsExactly("page-c");
     assertThat(last.has("next")).isFalse();
   }
 
@@ -182,9 +182,9 @@ final class LeasesHttpTest extends GatewayFixture {
     Await.await().until(() -> json(get("/v1/singletons?prefix=job-")).path("slots").size() == 3);
 
     JsonNode first = json(get("/v1/singletons?prefix=job-&limit=1"));
-    assertThat(first.path("slots").findValuesAsText("index")).containsExactly("0", "1");
-    assertThat(first.path("next").asText()).isEqualTo("job-a");
-    assertThat(json(get("/v1/singletons?prefix=job-&after=job-a")).findValuesAsText("singleton"))
+    assertThat(first.path("slots").findValuesAsString("index")).containsExactly("0", "1");
+    assertThat(first.path("next").asString()).isEqualTo("job-a");
+    assertThat(json(get("/v1/singletons?prefix=job-&after=job-a")).findValuesAsString("singleton"))
         .containsExactly("job-b");
     assertProblem(get("/v1/singletons?limit=101"), 400);
   }

@@ -2,7 +2,6 @@ package io.kringle.sagas.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.KringleSagas;
 import io.kringle.NonRetryableException;
 import io.kringle.SagaContext;
@@ -12,6 +11,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Starts, inspects and repairs sagas over HTTP. */
 @Tag("integration")
@@ -30,7 +30,7 @@ final class SagasHttpTest extends GatewayFixture {
     assertThat(put(saga, "7").statusCode()).isEqualTo(201);
     assertThat(put(saga, "7").statusCode()).isEqualTo(200);
     assertProblem(put(saga, "8"), 400);
-    assertThat(json(get(saga + "?wait=1ms")).path("state").asText()).isEqualTo("running");
+    assertThat(json(get(saga + "?wait=1ms")).path("state").asString()).isEqualTo("running");
     node.sagas()
         .define("trip", Integer.class)
         .stepWithResult("double", (input, context) -> 2 * input)
@@ -38,9 +38,9 @@ final class SagasHttpTest extends GatewayFixture {
 
     JsonNode end = json(get(saga + "?wait=1m"));
 
-    assertThat(end.path("state").asText()).isEqualTo("completed");
-    assertThat(end.path("id").asText()).isEqualTo("a/1");
-    assertThat(end.at("/steps/0/result/value").asText()).isEqualTo("14");
+    assertThat(end.path("state").asString()).isEqualTo("completed");
+    assertThat(end.path("id").asString()).isEqualTo("a/1");
+    assertThat(end.at("/steps/0/result/value").asString()).isEqualTo("14");
     assertThat(get("/v1/sagas").body()).contains("\"trip\"");
     assertThat(get("/v1/queues").body()).doesNotContain("trip");
     assertThat(get("/v1/queues/step%2Fdouble%2Ftrip/tasks?kind=ended").body())
@@ -58,7 +58,7 @@ final class SagasHttpTest extends GatewayFixture {
         .register();
     String saga = "/v1/sagas/stuck/1";
     put(saga, "");
-    assertThat(json(get(saga + "?wait=1m")).path("state").asText()).isEqualTo("stuck");
+    assertThat(json(get(saga + "?wait=1m")).path("state").asString()).isEqualTo("stuck");
     assertThat(json(get("/v1/sagas/stuck?state=stuck")).path("sagas")).hasSize(1);
     assertThat(json(get("/v1/sagas/stuck?state=running")).path("sagas")).isEmpty();
     assertThat(json(get("/v1/sagas/stuck?state=running")).path("counts"))
@@ -66,10 +66,10 @@ final class SagasHttpTest extends GatewayFixture {
             "{\"running\":0,\"compensating\":0,\"stuck\":1,\"completed\":0,\"compensated\":0}");
 
     assertThat(post(saga + "/retry").statusCode()).isEqualTo(204);
-    assertThat(json(get(saga + "?wait=1m")).path("state").asText()).isEqualTo("stuck");
+    assertThat(json(get(saga + "?wait=1m")).path("state").asString()).isEqualTo("stuck");
     assertThat(post(saga + "/skip").statusCode()).isEqualTo(204);
 
-    assertThat(json(get(saga)).at("/steps/0/state").asText()).isEqualTo("skipped");
+    assertThat(json(get(saga)).at("/steps/0/state").asString()).isEqualTo("skipped");
     assertThat(node.sagas().saga("stuck", byte[].class).counts().await())
         .containsEntry(SagaState.STUCK, 0)
         .containsEntry(SagaState.COMPENSATED, 1);

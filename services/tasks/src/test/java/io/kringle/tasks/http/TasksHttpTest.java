@@ -2,7 +2,6 @@ package io.kringle.tasks.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.KringleQueue;
 import io.kringle.fixtures.GatewayFixture;
 import io.kringle.fixtures.StreamWorker;
@@ -13,6 +12,7 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Task queues over HTTP: clients that add tasks, ask about them, and run them. */
 @Tag("integration")
@@ -29,7 +29,7 @@ final class TasksHttpTest extends GatewayFixture {
   }
 
   private static JsonNode await(String task, String state) {
-    Await.await().until(() -> json(get(task)).path("state").asText().equals(state));
+    Await.await().until(() -> json(get(task)).path("state").asString().equals(state));
     return json(get(task));
   }
 
@@ -41,14 +41,14 @@ final class TasksHttpTest extends GatewayFixture {
       String late = add("over/tasks?timeout=1500ms&max-attempts=1");
       JsonNode attempt = worker.next();
       JsonNode over = worker.next();
-      assertThat(over.path("event").asText()).isEqualTo("over");
+      assertThat(over.path("event").asString()).isEqualTo("over");
       assertThat(over.path("number")).isEqualTo(attempt.path("number"));
       assertThat(worker.answer(attempt, "", "done")).isEqualTo(404);
-      assertThat(await(late, "dead").path("reason").asText()).contains("timed out after 1500 ms");
+      assertThat(await(late, "dead").path("reason").asString()).contains("timed out after 1500 ms");
 
       String good = add("over/tasks");
       assertThat(worker.answer(worker.next(), "", "done")).isEqualTo(204);
-      assertThat(await(good, "done").at("/result/value").asText()).isEqualTo("done");
+      assertThat(await(good, "done").at("/result/value").asString()).isEqualTo("done");
     }
   }
 
@@ -58,12 +58,12 @@ final class TasksHttpTest extends GatewayFixture {
       String cancelled = add("cancelled/tasks");
       JsonNode attempt = worker.next();
       assertThat(delete(cancelled).statusCode()).isEqualTo(204);
-      assertThat(worker.next().path("event").asText()).isEqualTo("over");
+      assertThat(worker.next().path("event").asString()).isEqualTo("over");
       assertThat(worker.answer(attempt, "", "done")).isEqualTo(404);
 
       String good = add("cancelled/tasks");
       assertThat(worker.answer(worker.next(), "", "done")).isEqualTo(204);
-      assertThat(await(good, "done").at("/result/value").asText()).isEqualTo("done");
+      assertThat(await(good, "done").at("/result/value").asString()).isEqualTo("done");
     }
   }
 
@@ -75,7 +75,7 @@ final class TasksHttpTest extends GatewayFixture {
     try (StreamWorker worker = new StreamWorker(node, "/v1/queues/moving/work")) {
       dropped = worker.next();
     }
-    await("/v1/queues/moving/tasks/" + dropped.path("task").asText(), "waiting");
+    await("/v1/queues/moving/tasks/" + dropped.path("task").asString(), "waiting");
 
     try (StreamWorker worker = new StreamWorker(node, "/v1/queues/moving/work")) {
       assertThat(worker.next().path("task")).isEqualTo(dropped.path("task"));
@@ -105,7 +105,7 @@ final class TasksHttpTest extends GatewayFixture {
     }
     JsonNode dead = await(task, "dead");
     assertThat(dead.path("attempt").asInt()).isEqualTo(1);
-    assertThat(dead.path("reason").asText())
+    assertThat(dead.path("reason").asString())
         .contains("its result exceeds the maximum of 65536 bytes");
   }
 
@@ -116,7 +116,7 @@ final class TasksHttpTest extends GatewayFixture {
       assertThat(worker.answer(worker.next(), "?failed&no-retry", "x".repeat(70_000)))
           .isEqualTo(204);
     }
-    assertThat(await(task, "dead").path("reason").asText()).contains("xxx");
+    assertThat(await(task, "dead").path("reason").asString()).contains("xxx");
   }
 
   @Test
@@ -140,7 +140,7 @@ final class TasksHttpTest extends GatewayFixture {
     }
     JsonNode dead = await(task, "dead");
     assertThat(dead.path("attempt").asInt()).isEqualTo(2);
-    assertThat(dead.path("reason").asText()).isEqualTo("hopeless");
+    assertThat(dead.path("reason").asString()).isEqualTo("hopeless");
   }
 
   @Test
@@ -152,7 +152,7 @@ final class TasksHttpTest extends GatewayFixture {
     }
     assertThat(put(policy + "?retry-delay=1h&retry-factor=1.5", "").statusCode()).isEqualTo(204);
     assertThat(json(get("/v1/queues/policy")).path("retryPolicy"))
-        .extracting(JsonNode::asText)
+        .extracting(JsonNode::asString)
         .containsExactlyInAnyOrder("3600000", "1.5", "3600000", "0.5");
     add("policy/tasks?retry-max-delay=1ms");
     try (StreamWorker worker = new StreamWorker(node, "/v1/queues/policy/work")) {
@@ -170,7 +170,7 @@ final class TasksHttpTest extends GatewayFixture {
       assertThat(worker.tell(worker.next(), "", new byte[] {-1, -2}).statusCode()).isEqualTo(204);
     }
     JsonNode done = await(task, "done");
-    assertThat(done.at("/result/base64").asText()).isEqualTo("//4=");
+    assertThat(done.at("/result/base64").asString()).isEqualTo("//4=");
     assertThat(done.path("result").has("value")).isFalse();
   }
 
@@ -205,8 +205,8 @@ final class TasksHttpTest extends GatewayFixture {
     assertThat(put.statusCode()).as(put.body()).isEqualTo(200);
 
     assertThat(json(get("/v1/schedules")).path("schedules"))
-        .filteredOn(each -> each.path("queue").asText().equals("feast"))
-        .extracting(each -> each.path("times").asText())
+        .filteredOn(each -> each.path("queue").asString().equals("feast"))
+        .extracting(each -> each.path("times").asString())
         .containsExactly("once 2100-12-24T17:00:00Z");
   }
 

@@ -1,12 +1,5 @@
 package io.kringle.testkit.history;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.testkit.history.Operation.Always;
 import io.kringle.testkit.history.Operation.Condition;
 import io.kringle.testkit.history.Operation.Conflict;
@@ -28,6 +21,13 @@ import io.kringle.testkit.history.Operation.Write;
 import io.kringle.testkit.history.Operation.Written;
 import java.util.Locale;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Converts recorded operations to and from JSON ({@code docs/internals/history-format.md}). */
 final class HistoryJson {
@@ -53,7 +53,7 @@ final class HistoryJson {
     json.put("end_ns", operation.returned());
     try {
       return JSON.writeValueAsString(json);
-    } catch (JsonProcessingException impossible) {
+    } catch (JacksonException impossible) {
       throw new IllegalStateException("cannot serialize a JSON tree", impossible);
     }
   }
@@ -129,7 +129,7 @@ final class HistoryJson {
   private static JsonNode parse(String text) {
     try {
       return JSON.readTree(text);
-    } catch (JsonProcessingException broken) {
+    } catch (JacksonException broken) {
       throw new IllegalArgumentException(
           "is not JSON: " + broken.getOriginalMessage().lines().findFirst().orElse(""), broken);
     }

@@ -1,8 +1,8 @@
 package io.kringle.testkit.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads the fields of a JSON object strictly, for the parser of recorded test operations. A
@@ -40,24 +40,24 @@ final class JsonFields {
 
   String text(String name) {
     JsonNode node = take(name);
-    if (!node.isTextual()) {
+    if (!node.isString()) {
       throw malformed(name, "is not a string");
     }
-    return node.textValue();
+    return node.stringValue();
   }
 
   /** Reads a required member that is a string or null. */
   Optional<String> textOrNull(String name) {
     JsonNode node = take(name);
-    if (!node.isTextual() && !node.isNull()) {
+    if (!node.isString() && !node.isNull()) {
       throw malformed(name, "is neither a string nor null");
     }
-    return Optional.ofNullable(node.textValue());
+    return node.stringValueOpt();
   }
 
   /** Reads an optional flag, which must be true if it is present. */
   void isTrue(String name) {
-    if (!take(name).booleanValue()) {
+    if (!take(name).booleanValue(false)) {
       throw malformed(name, "is not true");
     }
   }
@@ -77,7 +77,7 @@ final class JsonFields {
   /** Rejects all members that were not read. */
   void end() {
     if (!left.isEmpty()) {
-      throw malformed(left.fieldNames().next(), "is not allowed here");
+      throw malformed(left.propertyNames().iterator().next(), "is not allowed here");
     }
   }
 

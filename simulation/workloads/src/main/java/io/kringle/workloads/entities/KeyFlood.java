@@ -10,7 +10,9 @@ import io.kringle.sim.fleet.RingContext;
 import io.kringle.workloads.entities.Journals.Command;
 import io.kringle.workloads.entities.Journals.Tail;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Sends one entity new idempotency keys in a simulation, until it refuses them. Checks that it
@@ -27,6 +29,7 @@ final class KeyFlood {
 
   private final RingContext context;
   private final List<Acknowledged> acknowledged = new ArrayList<>();
+  private final Map<Application, Integer> waiting = new HashMap<>();
   private int sent;
   private boolean isFull;
 
@@ -38,15 +41,25 @@ final class KeyFlood {
 
   void act(Application node) {
     if (isFull) {
-      context.random().any(acknowledged).ifPresent(first -> reuse(node, first));
+      // A command that waits behind a refused one is refused with it, whatever its key.
+      if (waiting.getOrDefault(node, 0) == 0) {
+        context.random().any(acknowledged).ifPresent(first -> reuse(node, first));
+      }
       return;
     }
+    waiting.merge(node, BURST, Integer::sum);
     for (int i = 0; i < BURST; i++) {
       Acknowledged command = new Acknowledged(sent++, context.now());
       context.onOutcome(
           send(node, new Journals.Read(), command.key()),
-          _ -> acknowledged.add(command),
-          this::refused);
+          _ -> {
+            waiting.merge(node, -1, Integer::sum);
+            acknowledged.add(command);
+          },
+          failure -> {
+            waiting.merge(node, -1, Integer::sum);
+            refused(failure);
+          });
     }
   }
 

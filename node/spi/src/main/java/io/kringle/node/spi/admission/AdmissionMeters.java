@@ -44,8 +44,7 @@ final class AdmissionMeters {
   }
 
   private Counter counter(Tags labels) {
-    // MeterRegistry.counter(String, Tags) is missing from the Micrometer of Spring Boot 3.5.
-    return Counter.builder("kringle.refused").tags(labels).register(registry);
+    return registry.counter("kringle.refused", labels);
   }
 
   private static Tags labels(String service, String resource) {

@@ -1,90 +1,106 @@
 package io.kringle.node.spi.json;
 
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.type.WritableTypeId;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
-import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.StreamWriteException;
+import tools.jackson.core.type.WritableTypeId;
+import tools.jackson.core.util.ByteArrayBuilder;
+import tools.jackson.core.util.JsonGeneratorDelegate;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectWriter;
 
 /**
- * Refuses the map keys and numbers that Jackson writes but does not read, so that no unreadable
- * record is acknowledged. On request, it also notes the {@link Origins} of what is written.
+ * Refuses the map keys, numbers and subclasses that Jackson writes but does not read, so that no
+ * unreadable record is acknowledged. On request, it also notes the {@link Origins} of what is
+ * written.
  */
 final class CheckedGenerator extends JsonGeneratorDelegate {
   private final StreamReadConstraints limits;
-  private final Consumer<Class<?>> subtypeCheck;
+  private final JsonFormat format;
+  private final JavaType type;
   private final ByteArrayBuilder out;
   private final @Nullable Origins origins;
   private boolean startsWrapper;
 
+  /** The latest value that has a type id. */
+  private @Nullable Object typed;
+
   CheckedGenerator(
+      JsonFormat format,
+      JavaType type,
       ObjectWriter writer,
       ByteArrayBuilder out,
-      Consumer<Class<?>> subtypeCheck,
-      @Nullable Origins origins)
-      throws IOException {
+      @Nullable Origins origins) {
     super(writer.createGenerator(out), false);
-    this.limits = writer.getFactory().streamReadConstraints();
-    this.subtypeCheck = subtypeCheck;
+    this.limits = writer.generatorFactory().streamReadConstraints();
+    this.format = format;
+    this.type = type;
     this.out = out;
     this.origins = origins;
   }
 
   @Override
-  public void writeFieldName(String name) throws IOException {
+  public JsonGenerator writeName(String name) {
     boolean hasSurrogates = false;
     for (int i = 0; i < name.length(); i++) {
       hasSurrogates |= Character.isSurrogate(name.charAt(i));
     }
     if (hasSurrogates && !StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
-      throw new IOException("a key has half of a surrogate pair");
+      throw new StreamWriteException(this, "a key has half of a surrogate pair");
     }
     if (name.length() > limits.getMaxNameLength() / 3) {
       limits.validateNameLength(name.getBytes(StandardCharsets.UTF_8).length);
     }
-    delegate.writeFieldName(name);
+    delegate.writeName(name);
+    return this;
   }
 
   @Override
-  public void writeNumber(@Nullable BigInteger number) throws IOException {
+  public JsonGenerator writeNumber(@Nullable BigInteger number) {
     if (number != null && number.bitLength() / 3 > limits.getMaxNumberLength()) {
       limits.validateIntegerLength(number.abs().toString().length());
     }
     delegate.writeNumber(number);
+    return this;
   }
 
   @Override
-  public void writeNumber(@Nullable BigDecimal number) throws IOException {
+  public JsonGenerator writeNumber(@Nullable BigDecimal number) {
     if (number != null) {
       // The number keeps its text, so this costs nothing.
       limits.validateFPLength(number.toString().length());
     }
     delegate.writeNumber(number);
+    return this;
   }
 
   @Override
-  public void writeStartObject(@Nullable Object value) throws IOException {
+  public JsonGenerator writeStartObject(@Nullable Object value) {
+    if (value != null && value != typed) {
+      format.subclasses.check(value.getClass(), this, type);
+    }
     delegate.writeStartObject(value);
     note(value == null ? null : value.getClass());
+    return this;
   }
 
   @Override
-  public void writeStartObject(@Nullable Object value, int size) throws IOException {
+  public JsonGenerator writeStartObject(@Nullable Object value, int size) {
     writeStartObject(value);
+    return this;
   }
 
   @Override
-  public WritableTypeId writeTypePrefix(WritableTypeId id) throws IOException {
+  public WritableTypeId writeTypePrefix(WritableTypeId id) {
     if (id.forValue != null) {
-      subtypeCheck.accept(id.forValue.getClass());
+      format.checkSubtype(id.forValue.getClass());
     }
+    typed = id.forValue;
     startsWrapper =
         id.include == WritableTypeId.Inclusion.WRAPPER_ARRAY
             || (id.valueShape != JsonToken.START_OBJECT && id.include.requiresObjectContext());
@@ -92,22 +108,25 @@ final class CheckedGenerator extends JsonGeneratorDelegate {
   }
 
   @Override
-  public void writeStartArray() throws IOException {
+  public JsonGenerator writeStartArray() {
     delegate.writeStartArray();
     note(startsWrapper ? WritableTypeId.class : null);
     startsWrapper = false;
+    return this;
   }
 
   @Override
-  public void writeStartArray(@Nullable Object value) throws IOException {
+  public JsonGenerator writeStartArray(@Nullable Object value) {
     delegate.writeStartArray(value);
     noteUnordered(value);
+    return this;
   }
 
   @Override
-  public void writeStartArray(@Nullable Object value, int size) throws IOException {
+  public JsonGenerator writeStartArray(@Nullable Object value, int size) {
     delegate.writeStartArray(value, size);
     noteUnordered(value);
+    return this;
   }
 
   private void noteUnordered(@Nullable Object value) {
@@ -118,7 +137,7 @@ final class CheckedGenerator extends JsonGeneratorDelegate {
 
   private void note(@Nullable Class<?> origin) {
     if (origins != null && origin != null) {
-      origins.add(out.size() + getOutputBuffered() - 1, origin);
+      origins.add(out.size() + streamWriteOutputBuffered() - 1, origin);
     }
   }
 }

@@ -4,31 +4,6 @@ import com.fasterxml.jackson.annotation.JsonIdentityReference;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.BeanProperty;
-import com.fasterxml.jackson.databind.DeserializationConfig;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.KeyDeserializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
-import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
-import com.fasterxml.jackson.databind.deser.ValueInstantiator;
-import com.fasterxml.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
-import com.fasterxml.jackson.databind.deser.std.ContainerDeserializerBase;
-import com.fasterxml.jackson.databind.deser.std.EnumDeserializer;
-import com.fasterxml.jackson.databind.deser.std.ReferenceTypeDeserializer;
-import com.fasterxml.jackson.databind.jsontype.NamedType;
-import com.fasterxml.jackson.databind.ser.PropertyWriter;
-import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
-import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
-import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Modifier;
 import java.util.HashSet;
@@ -40,6 +15,31 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
+import tools.jackson.databind.deser.jdk.EnumDeserializer;
+import tools.jackson.databind.deser.std.ContainerDeserializerBase;
+import tools.jackson.databind.deser.std.ReferenceTypeDeserializer;
+import tools.jackson.databind.jsontype.NamedType;
+import tools.jackson.databind.ser.PropertyWriter;
+import tools.jackson.databind.ser.bean.BeanSerializerBase;
+import tools.jackson.databind.ser.impl.UnknownSerializer;
+import tools.jackson.databind.ser.jdk.JDKKeySerializers;
+import tools.jackson.databind.util.ClassUtil;
 
 /**
  * Judges whether the values of a type read back from JSON, with all types that it can contain. It
@@ -80,21 +80,22 @@ final class ClassCheck {
       if (visited.add(type)) {
         judge(type, place);
       }
-    } catch (JsonMappingException undefined) {
+    } catch (DatabindException | IllegalArgumentException undefined) {
       refuse(place, MalformedEntityException.reason(undefined));
     }
   }
 
-  private void judge(JavaType type, String place) throws JsonMappingException {
-    JsonDeserializer<?> reader = Shape.deserializer(type, mapper);
-    JsonSerializer<Object> writer = Shape.serializer(type, mapper);
-    boolean isPolymorphic = mapper.getDeserializationConfig().findTypeDeserializer(type) != null;
+  private void judge(JavaType type, String place) {
+    ValueDeserializer<?> reader = Shape.deserializer(type, mapper);
+    ValueSerializer<Object> writer = Shape.serializer(type, mapper);
+    boolean isPolymorphic = Shape.context(mapper).findTypeDeserializer(type) != null;
     boolean hasSubtypes = isPolymorphic && visitSubtypes(type, place);
     Class<?> raw = type.getRawClass();
     if (reader instanceof ContainerDeserializerBase<?>
         || reader instanceof ReferenceTypeDeserializer<?>) {
-      visit(type.getContentType(), place);
-      if (reader instanceof ContainerDeserializerBase<?> container) {
+      // A Map.Entry has type arguments, but no content type.
+      visit(type.hasContentType() ? type.getContentType() : type.containedTypeOrUnknown(1), place);
+      if (reader instanceof ContainerDeserializerBase<?> container && type.isContainerType()) {
         judgeContainer(type, container.getValueInstantiator(), place);
       }
     } else if (reader instanceof EnumDeserializer && writer instanceof BeanSerializerBase) {
@@ -135,8 +136,7 @@ final class ClassCheck {
     }
   }
 
-  private void judgeContainer(JavaType type, @Nullable ValueInstantiator creators, String place)
-      throws JsonMappingException {
+  private void judgeContainer(JavaType type, @Nullable ValueInstantiator creators, String place) {
     Class<?> raw = type.getRawClass();
     JavaType key = type.isMapLikeType() ? type.getKeyType() : type.getContentType();
     if (!Fields.isJdk(raw) && creators != null && !creators.canInstantiate()) {
@@ -163,9 +163,9 @@ final class ClassCheck {
     }
   }
 
-  private boolean changesAsKey(JavaType key) throws JsonMappingException {
-    if (!(mapper.getSerializerProviderInstance().findKeySerializer(key, null)
-        instanceof StdKeySerializers.Default)) {
+  private boolean changesAsKey(JavaType key) {
+    if (!(mapper._serializationContext().findKeySerializer(key, null)
+        instanceof JDKKeySerializers.Default)) {
       return false;
     }
     // A record's generated method is final.
@@ -181,7 +181,7 @@ final class ClassCheck {
     return isForDisplay || DriftProbe.changesKey(keys, context);
   }
 
-  private static boolean isEmptyBean(JsonSerializer<?> writer) {
+  private static boolean isEmptyBean(ValueSerializer<?> writer) {
     return writer.getClass() == UnknownSerializer.class;
   }
 
@@ -195,13 +195,13 @@ final class ClassCheck {
 
   /** Returns false if no subtype is listed. */
   private boolean visitSubtypes(JavaType type, String place) {
-    DeserializationConfig config = mapper.getDeserializationConfig();
+    DeserializationConfig config = mapper.deserializationConfig();
     boolean isListed = false;
     for (NamedType subtype :
         config
             .getSubtypeResolver()
             .collectAndResolveSubtypesByTypeId(
-                config, config.introspectClassAnnotations(type).getClassInfo())) {
+                config, Shape.context(mapper).introspectClassAnnotations(type))) {
       if (!type.hasRawClass(subtype.getType()) && type.isTypeOrSuperTypeOf(subtype.getType())) {
         visit(mapper.constructType(subtype.getType()), place);
         isListed = true;
@@ -210,7 +210,7 @@ final class ClassCheck {
     return isListed;
   }
 
-  private void judgeBean(Shape shape, BeanDeserializerBase bean, JsonSerializer<Object> writer) {
+  private void judgeBean(Shape shape, BeanDeserializerBase bean, ValueSerializer<Object> writer) {
     String owner = shape.type().getRawClass().getSimpleName() + ".";
     if (bean.getValueInstantiator().canCreateUsingDelegate()) {
       return;

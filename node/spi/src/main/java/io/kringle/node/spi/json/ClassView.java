@@ -1,13 +1,11 @@
 package io.kringle.node.spi.json;
 
-import com.fasterxml.jackson.core.type.WritableTypeId;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.core.type.WritableTypeId;
+import tools.jackson.databind.JavaType;
 
 /** Compares the JSON of one merge as the application's classes see it. */
 final class ClassView {
@@ -96,21 +94,7 @@ final class ClassView {
     state.write(']');
   }
 
-  /** Takes the class from what was written, and its type arguments from what is declared. */
   Shape shapeOf(JsonSpan object, JavaType declared) {
-    Class<?> origin = object.origin();
-    TypeFactory types = format.mapper.getTypeFactory();
-    if (origin == null) {
-      return format.shape(TypeFactory.unknownType());
-    } else if (declared.hasRawClass(origin)
-        || (declared.isMapLikeType() && declared.isTypeOrSuperTypeOf(origin))) {
-      return format.shape(declared);
-    }
-    return format.shape(
-        Map.class.isAssignableFrom(origin)
-            ? types.constructType(Map.class)
-            : declared.hasGenericTypes() && declared.isTypeOrSuperTypeOf(origin)
-                ? types.constructSpecializedType(declared, origin, true)
-                : types.constructType(origin));
+    return format.shapeOf(object.origin(), declared);
   }
 }

@@ -1,21 +1,21 @@
 package io.kringle.node.spi.json;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.KeyDeserializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.TokenBuffer;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.TokenBuffer;
 
 /**
  * Finds the properties of a class that change with every round trip, as when a setter hashes a
@@ -29,12 +29,12 @@ final class DriftProbe {
   private static final List<String> TEXTS = List.of("1", "Sample&1@example.com");
 
   private final ObjectMapper mapper;
-  private final JsonDeserializer<?> reader;
-  private final JsonSerializer<Object> writer;
+  private final ValueDeserializer<?> reader;
+  private final ValueSerializer<Object> writer;
   private final Map<String, JavaType> properties = new LinkedHashMap<>();
   private final Set<String> drifting = new LinkedHashSet<>();
 
-  DriftProbe(ObjectMapper mapper, JsonDeserializer<?> reader, JsonSerializer<Object> writer) {
+  DriftProbe(ObjectMapper mapper, ValueDeserializer<?> reader, ValueSerializer<Object> writer) {
     this.mapper = mapper;
     this.reader = reader;
     this.writer = writer;
@@ -89,18 +89,19 @@ final class DriftProbe {
           .filter(name -> once.path(name).equals(control.path(name)))
           .forEach(drifting::add);
       return true;
-    } catch (IOException | RuntimeException rejected) {
+    } catch (RuntimeException rejected) {
       return false;
     }
   }
 
   /** Bypasses the type id, which the sample lacks. */
-  private JsonNode roundTrip(JsonNode json) throws IOException {
+  private JsonNode roundTrip(JsonNode json) {
+    SerializationContext writing = mapper._serializationContext();
     try (JsonParser parser = mapper.treeAsTokens(json);
-        TokenBuffer buffer = new TokenBuffer(mapper, false)) {
+        TokenBuffer buffer = writing.bufferForValueConversion()) {
       parser.nextToken();
       Object value = reader.deserialize(parser, Shape.context(mapper));
-      writer.serialize(value, buffer, mapper.getSerializerProviderInstance());
+      writer.serialize(value, buffer, writing);
       return mapper.reader().withoutRootName().readTree(buffer.asParser());
     }
   }
@@ -110,7 +111,7 @@ final class DriftProbe {
     try {
       String once = keys.deserializeKey(TEXTS.get(0), context).toString();
       return !keys.deserializeKey(once, context).toString().equals(once);
-    } catch (IOException | RuntimeException rejected) {
+    } catch (RuntimeException rejected) {
       return false;
     }
   }

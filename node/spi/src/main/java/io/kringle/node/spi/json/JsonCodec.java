@@ -2,10 +2,6 @@ package io.kringle.node.spi.json;
 
 import static io.kringle.node.spi.json.MalformedEntityException.reason;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +9,11 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
 
 /** Converts the values of one type to and from JSON. Thread-safe. */
 // Justification for the broad catches: a deserializer of the application may throw anything.
@@ -90,12 +91,12 @@ final class JsonCodec<T> implements PayloadType<T> {
     Objects.requireNonNull(value, "the value is null");
     checkClass();
     try {
-      byte[] json = format.serialize(writer, value, origins);
+      byte[] json = format.serialize(type, writer, value, origins);
       if (Arrays.equals(json, NULL)) {
         throw new IOException("the value cannot be encoded, because its JSON form is null");
       }
       return json;
-    } catch (IOException e) {
+    } catch (IOException | JacksonException e) {
       throw new IllegalArgumentException(name() + " cannot be written as JSON: " + reason(e), e);
     }
   }
@@ -107,7 +108,7 @@ final class JsonCodec<T> implements PayloadType<T> {
     try {
       Origins origins = new Origins();
       // Read again, because the application may have mutated the object that it got.
-      byte[] known = format.serialize(writer, read(stored), origins);
+      byte[] known = format.serialize(type, writer, read(stored), origins);
       return Arrays.equals(known, stored)
           ? written
           : JsonMerge.merge(
@@ -116,7 +117,7 @@ final class JsonCodec<T> implements PayloadType<T> {
               JsonSpan.ofAnyDialect(stored, format.mapper),
               JsonSpan.of(known, origins),
               JsonSpan.of(written, nextOrigins));
-    } catch (IOException | MalformedEntityException e) {
+    } catch (JacksonException | MalformedEntityException e) {
       throw new IllegalArgumentException(
           "cannot tell which stored fields "
               + name()

@@ -1,20 +1,19 @@
 package io.kringle.node.spi.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.BufferRecycler;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
-import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.util.BufferRecycler;
+import tools.jackson.core.util.ByteArrayBuilder;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.type.TypeFactory;
 
 /** A Jackson mapper, with what has been learned about each type. Thread-safe. */
 final class JsonFormat {
@@ -25,13 +24,13 @@ final class JsonFormat {
       Caffeine.newBuilder()
           .weakKeys()
           .executor(Runnable::run)
-          .build(mapper -> new JsonFormat(DefaultMapper.withSealedTypes(mapper)));
+          .build(mapper -> new JsonFormat(DefaultMapper.withKringlesTypes(mapper)));
 
   final ObjectMapper mapper;
+  final SubclassCheck subclasses = new SubclassCheck(this);
   private final Map<JavaType, ClassCheck> checks = new ConcurrentHashMap<>();
   private final Map<JavaType, Shape> shapes = new ConcurrentHashMap<>();
   private final Set<Class<?>> passedSubtypes = ConcurrentHashMap.newKeySet();
-  private final Consumer<Class<?>> subtypeCheck = this::checkSubtype;
 
   private JsonFormat(ObjectMapper mapper) {
     this.mapper = mapper;
@@ -52,11 +51,11 @@ final class JsonFormat {
   }
 
   /** Does what {@link ObjectWriter#writeValueAsBytes} does, through a {@link CheckedGenerator}. */
-  byte[] serialize(ObjectWriter writer, @Nullable Object value, @Nullable Origins origins)
-      throws IOException {
-    BufferRecycler buffers = writer.getFactory()._getBufferRecycler();
+  byte[] serialize(
+      JavaType type, ObjectWriter writer, @Nullable Object value, @Nullable Origins origins) {
+    BufferRecycler buffers = writer.generatorFactory()._getBufferRecycler();
     try (ByteArrayBuilder out = new ByteArrayBuilder(buffers)) {
-      try (JsonGenerator json = new CheckedGenerator(writer, out, subtypeCheck, origins)) {
+      try (JsonGenerator json = new CheckedGenerator(this, type, writer, out, origins)) {
         writer.writeValue(json, value);
       }
       return out.getClearAndRelease();
@@ -72,8 +71,8 @@ final class JsonFormat {
     try {
       Origins origins = new Origins();
       Object value = stored.readWith(mapper.readerFor(type));
-      return Optional.of(JsonSpan.of(serialize(writerFor(type), value, origins), origins));
-    } catch (IOException | RuntimeException | StackOverflowError mismatch) {
+      return Optional.of(JsonSpan.of(serialize(type, writerFor(type), value, origins), origins));
+    } catch (RuntimeException | StackOverflowError mismatch) {
       return Optional.empty();
     }
   }
@@ -89,7 +88,7 @@ final class JsonFormat {
   }
 
   /** Judges a class that is written with a type id, because its base type need not list it. */
-  private void checkSubtype(Class<?> type) {
+  void checkSubtype(Class<?> type) {
     if (!passedSubtypes.contains(type)) {
       if (!Fields.isJdk(type)
           && !Iterable.class.isAssignableFrom(type)
@@ -98,6 +97,23 @@ final class JsonFormat {
       }
       passedSubtypes.add(type);
     }
+  }
+
+  /** Takes the class from what was written, and its type arguments from what is declared. */
+  Shape shapeOf(@Nullable Class<?> origin, JavaType declared) {
+    TypeFactory types = mapper.getTypeFactory();
+    if (origin == null) {
+      return shape(TypeFactory.unknownType());
+    } else if (declared.hasRawClass(origin)
+        || (declared.isMapLikeType() && declared.isTypeOrSuperTypeOf(origin))) {
+      return shape(declared);
+    }
+    return shape(
+        Map.class.isAssignableFrom(origin)
+            ? types.constructType(Map.class)
+            : declared.hasGenericTypes() && declared.isTypeOrSuperTypeOf(origin)
+                ? types.constructSpecializedType(declared, origin, true)
+                : types.constructType(origin));
   }
 
   Shape shape(JavaType type) {

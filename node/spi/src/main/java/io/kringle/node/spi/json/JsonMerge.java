@@ -1,9 +1,5 @@
 package io.kringle.node.spi.json;
 
-import com.fasterxml.jackson.core.type.WritableTypeId;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,6 +13,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.type.WritableTypeId;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.type.TypeFactory;
 
 /**
  * Adds the unknown fields of a stored record to its next value. It compares three texts: the
@@ -100,11 +100,8 @@ final class JsonMerge {
   /** {@code name} is that of the enclosing field. */
   private void mergeValue(
       JsonSpan stored, JsonSpan known, JsonSpan next, JavaType type, String name) {
-    // A mapper may read an unknown subtype or constant as null, or as an enum's default.
-    boolean mayHideData =
-        known.isObject() || known.isArray()
-            ? !view.hasObjectIds
-            : known.isNull() || type.isEnumType();
+    // A class may read less than is stored: an unknown constant as null, or a decimal as a double.
+    boolean mayHideData = !view.hasObjectIds || known.isNull() || type.isEnumType();
     if (mayHideData
         && known.equals(next)
         && (view.isKnownPart(stored, known, type) || trusts(name))) {
@@ -152,7 +149,7 @@ final class JsonMerge {
       String name = field.name();
       JsonSpan storedValue = unmerged.remove(name);
       JsonSpan knownValue = knownFields.get(name);
-      if (storedValue == null || knownValue == null) {
+      if (storedValue == null || knownValue == null || after.computes(name)) {
         field.value().writeTo(out);
       } else if (before.type().equals(after.type())) {
         mergeValue(storedValue, knownValue, field.value(), after.typeOf(name), name);
@@ -207,7 +204,9 @@ final class JsonMerge {
     for (int i = 0; i < next.size(); i++) {
       separate(start);
       ListMatch.Element match = matches[i];
-      if (match == null) {
+      if (match == null && stored.size() == known.size() && i < known.size()) {
+        keepDigits(stored.get(i), known.get(i), next.get(i), name);
+      } else if (match == null) {
         next.get(i).writeTo(out);
       } else if (!view.hasObjectIds && match.known().equals(next.get(i))) {
         match.stored().writeTo(out);
@@ -216,6 +215,31 @@ final class JsonMerge {
       }
     }
     out.write(']');
+  }
+
+  /** A changed element might be another one, so it gets only the digits of the same numbers. */
+  private void keepDigits(JsonSpan stored, JsonSpan known, JsonSpan next, String list) {
+    if (stored.isObject() && known.isObject() && next.isObject() && !stored.equals(known)) {
+      Map<String, JsonSpan> storedFields = fields(stored);
+      Map<String, JsonSpan> knownFields = fields(known);
+      int start = open('{');
+      for (JsonSpan.Cursor field = next.children(); field.next(); ) {
+        separate(start);
+        field.writeNameTo(out);
+        JsonSpan value = field.value();
+        keepDigits(
+            storedFields.getOrDefault(field.name(), value),
+            knownFields.getOrDefault(field.name(), value),
+            value,
+            list);
+      }
+      out.write('}');
+    } else {
+      // In doubt, because the class may have reordered the list.
+      boolean isSame =
+          stored.isNumber() && !stored.equals(known) && known.equals(next) && trusts(list + "[]");
+      (isSame ? stored : next).writeTo(out);
+    }
   }
 
   private int open(char bracket) {

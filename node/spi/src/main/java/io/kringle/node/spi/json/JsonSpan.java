@@ -1,18 +1,16 @@
 package io.kringle.node.spi.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.json.JsonParserBase;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
 
 /**
  * One value within a JSON text that Jackson has read or written. Two spans are equal if their bytes
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * cost more than the rest of an update.
  */
 final class JsonSpan implements Comparable<JsonSpan> {
-  private static final JsonFactory STANDARD = DefaultMapper.INSTANCE.getFactory();
+  private static final ObjectMapper STANDARD = DefaultMapper.INSTANCE;
 
   private final Text text;
   private final int from;
@@ -39,11 +37,11 @@ final class JsonSpan implements Comparable<JsonSpan> {
   }
 
   /** Accepts what the mapper reads, such as UTF-16, a byte order mark or comments. */
-  static JsonSpan ofAnyDialect(byte[] json, ObjectMapper mapper) throws IOException {
+  static JsonSpan ofAnyDialect(byte[] json, ObjectMapper mapper) {
     boolean isStandard = json[0] > 0 && (json.length == 1 || json[1] != 0);
     try (JsonParser parser = mapper.createParser(json)) {
       for (JsonReadFeature extension : JsonReadFeature.values()) {
-        isStandard &= !parser.isEnabled(extension.mappedFeature());
+        isStandard &= !(parser instanceof JsonParserBase dialect && dialect.isEnabled(extension));
       }
       if (isStandard) {
         return of(json, new Origins());
@@ -52,7 +50,7 @@ final class JsonSpan implements Comparable<JsonSpan> {
       try (JsonGenerator generator = STANDARD.createGenerator(standard)) {
         while (parser.nextToken() != null) {
           if (parser.isNaN()) {
-            generator.writeString(parser.getText());
+            generator.writeString(parser.getString());
           } else {
             generator.copyCurrentEventExact(parser);
           }
@@ -68,6 +66,10 @@ final class JsonSpan implements Comparable<JsonSpan> {
 
   boolean isArray() {
     return text.bytes[from] == '[';
+  }
+
+  boolean isNumber() {
+    return text.bytes[from] == '-' || Character.isDigit(text.bytes[from]);
   }
 
   boolean isNull() {
@@ -88,7 +90,7 @@ final class JsonSpan implements Comparable<JsonSpan> {
     return text.origins.all();
   }
 
-  @Nullable Object readWith(ObjectReader reader) throws IOException {
+  @Nullable Object readWith(ObjectReader reader) {
     return reader.readValue(text.bytes, from, size());
   }
 
@@ -151,9 +153,7 @@ final class JsonSpan implements Comparable<JsonSpan> {
         return raw;
       }
       try (JsonParser parser = STANDARD.createParser(text.bytes, nameFrom, nameTo - nameFrom)) {
-        return parser.nextTextValue();
-      } catch (IOException impossible) {
-        throw new UncheckedIOException(impossible);
+        return parser.nextStringValue();
       }
     }
 

@@ -1,12 +1,12 @@
 package io.kringle.node.spi.json;
 
-import com.fasterxml.jackson.databind.JavaType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JavaType;
 
 /** Finds the stored element that each element of a rewritten list equals, if there is one. */
 final class ListMatch {

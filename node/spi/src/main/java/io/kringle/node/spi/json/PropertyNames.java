@@ -1,11 +1,11 @@
 package io.kringle.node.spi.json;
 
-import com.fasterxml.jackson.databind.BeanProperty;
 import java.lang.reflect.Field;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import tools.jackson.databind.BeanProperty;
 
 /**
  * Relates Jackson's properties to the fields behind them, by the usual conventions: {@code

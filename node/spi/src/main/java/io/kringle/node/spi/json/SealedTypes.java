@@ -3,18 +3,18 @@ package io.kringle.node.spi.json;
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.cfg.MapperConfig;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import com.fasterxml.jackson.databind.jsontype.NamedType;
 import java.lang.reflect.AnnotatedElement;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.jsontype.NamedType;
 
 /**
  * Teaches Jackson to read sealed interfaces of records. Without a type id, Jackson writes such a
@@ -47,8 +47,8 @@ final class SealedTypes extends JacksonAnnotationIntrospector {
   }
 
   @Override
-  public @Nullable List<NamedType> findSubtypes(Annotated annotated) {
-    List<NamedType> declared = super.findSubtypes(annotated);
+  public @Nullable List<NamedType> findSubtypes(MapperConfig<?> config, Annotated annotated) {
+    List<NamedType> declared = super.findSubtypes(config, annotated);
     return declared == null && annotated instanceof AnnotatedClass && isSealed(annotated)
         ? leaves(annotated.getRawType()).map(NamedType::new).toList()
         : declared;
@@ -64,8 +64,9 @@ final class SealedTypes extends JacksonAnnotationIntrospector {
   }
 
   static boolean hasTypeId(Class<?> type, ObjectMapper mapper) {
-    SerializationConfig config = mapper.getSerializationConfig();
-    AnnotatedClass annotated = config.introspectClassAnnotations(type).getClassInfo();
+    SerializationConfig config = mapper.serializationConfig();
+    AnnotatedClass annotated =
+        mapper._serializationContext().introspectClassAnnotations(mapper.constructType(type));
     return config.getAnnotationIntrospector().findPolymorphicTypeInfo(config, annotated) != null;
   }
 

@@ -3,36 +3,40 @@ package io.kringle.node.spi.json;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
-import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
-import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
-import com.fasterxml.jackson.databind.deser.impl.ObjectIdValueProperty;
-import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
-import com.fasterxml.jackson.databind.ser.PropertyWriter;
-import com.fasterxml.jackson.databind.type.TypeFactory;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.impl.ObjectIdValueProperty;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.PropertyWriter;
+import tools.jackson.databind.type.TypeFactory;
 
 /**
  * The JSON fields that Jackson reads and writes for a type. It has none if it is a map, or has a
  * serializer of its own.
  *
  * @param bean null unless the type is read property by property
+ * @param readers also by their aliases, and in another case if the mapper ignores case
  * @param isOpen whether code of the application may read fields that are not listed
  */
 record Shape(
     JavaType type,
     @Nullable BeanDeserializerBase bean,
     Map<String, PropertyWriter> written,
+    Map<String, SettableBeanProperty> readers,
     boolean isOpen) {
 
   static Shape of(JavaType type, ObjectMapper mapper) {
@@ -46,32 +50,50 @@ record Shape(
               type,
               bean,
               written,
+              readers(bean, mapper),
               hasAnySetter(type, mapper) || bean.getValueInstantiator().canCreateUsingDelegate())
-          : new Shape(type, null, written, true);
-    } catch (JsonMappingException notBothWays) {
-      return new Shape(type, null, written, true);
+          : new Shape(type, null, written, Map.of(), true);
+    } catch (DatabindException | IllegalArgumentException notBothWays) {
+      return new Shape(type, null, written, Map.of(), true);
     }
+  }
+
+  private static Map<String, SettableBeanProperty> readers(
+      BeanDeserializerBase bean, ObjectMapper mapper) {
+    Map<String, SettableBeanProperty> readers =
+        bean.isCaseInsensitive() ? new TreeMap<>(String.CASE_INSENSITIVE_ORDER) : new HashMap<>();
+    Consumer<SettableBeanProperty> add =
+        property -> {
+          readers.put(property.getName(), property);
+          property
+              .findAliases(mapper.deserializationConfig())
+              .forEach(alias -> readers.putIfAbsent(alias.getSimpleName(), property));
+        };
+    bean.creatorProperties().forEachRemaining(add);
+    bean.properties().forEachRemaining(add);
+    return readers;
   }
 
   /** A builder or a creator's parameter may be one too. */
   private static boolean hasAnySetter(JavaType type, ObjectMapper mapper) {
-    BeanDescription description = mapper.getDeserializationConfig().introspect(type);
+    BeanDescription description = context(mapper).introspectBeanDescription(type);
     return description.findAnySetterAccessor() != null
-        || description.findPOJOBuilder() != null
+        || context(mapper)
+                .getAnnotationIntrospector()
+                .findPOJOBuilder(mapper.deserializationConfig(), description.getClassInfo())
+            != null
         || description.findProperties().stream()
             .anyMatch(each ->
                 each.hasConstructorParameter()
                     && each.getConstructorParameter().hasAnnotation(JsonAnySetter.class));
   }
 
-  static JsonSerializer<Object> serializer(JavaType type, ObjectMapper mapper)
-      throws JsonMappingException {
-    return mapper.getSerializerProviderInstance().findValueSerializer(type, null);
+  static ValueSerializer<Object> serializer(JavaType type, ObjectMapper mapper) {
+    return mapper._serializationContext().findPrimaryPropertySerializer(type, null);
   }
 
-  static JsonDeserializer<?> deserializer(JavaType type, ObjectMapper mapper)
-      throws JsonMappingException {
-    JsonDeserializer<?> found = context(mapper).findContextualValueDeserializer(type, null);
+  static ValueDeserializer<?> deserializer(JavaType type, ObjectMapper mapper) {
+    ValueDeserializer<?> found = context(mapper).findContextualValueDeserializer(type, null);
     while (found.getDelegatee() != null) {
       found = found.getDelegatee();
     }
@@ -79,13 +101,11 @@ record Shape(
   }
 
   static DeserializationContext context(ObjectMapper mapper) {
-    return ((DefaultDeserializationContext) mapper.getDeserializationContext())
-        .createDummyInstance(mapper.getDeserializationConfig());
+    return mapper._deserializationContext();
   }
 
-  /** Also finds a property by an alias, and in another case if the mapper ignores case. */
   @Nullable SettableBeanProperty reader(String name) {
-    return bean == null ? null : bean.findProperty(name);
+    return readers.get(name);
   }
 
   /** Returns whether a field of this name becomes part of the value. */
@@ -129,7 +149,7 @@ record Shape(
   }
 
   boolean hasObjectIds() {
-    return bean != null && bean.getObjectIdReader() != null;
+    return bean != null && bean.getObjectIdReader(null) != null;
   }
 
   /** Returns the declared type of a field, or of its content if it is optional. */

@@ -8,8 +8,6 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -23,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A class that cannot round-trip is refused before any value has shown it. */
 @SuppressWarnings("UnusedVariable") // Justification: fields without a getter are the subject.
@@ -208,15 +207,12 @@ final class ClassCheckTest {
     }
   }
 
-  record Due(Instant at) {}
-
   @Test
   void judgesAClassWithTheApplicationsMapper() {
-    JsonFormat plain = JsonFormat.of(new ObjectMapper());
+    JsonFormat plain = JsonFormat.of(JsonMapper.builderWithJackson2Defaults().build());
 
     assertRefused(plain, Shelf.class, "Shelf.everything");
     assertRefused(plain, Total.class, "Total.gross");
-    assertRefused(plain, Due.class, "module for java.time.Instant");
   }
 
   record Counted(String name) {

@@ -11,10 +11,6 @@ import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.sql.Timestamp;
 import java.time.Instant;
@@ -32,6 +28,10 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A value is written as Jackson writes it, and reading accepts nothing that is not such a value.
@@ -106,8 +106,8 @@ final class JsonCodecTest {
     ObjectMapper mapper =
         JsonMapper.builder()
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
-            .defaultPropertyInclusion(
-                JsonInclude.Value.construct(JsonInclude.Include.NON_EMPTY, null))
+            .changeDefaultPropertyInclusion(
+                _ -> JsonInclude.Value.construct(JsonInclude.Include.NON_EMPTY, null))
             .enable(SerializationFeature.INDENT_OUTPUT)
             .build();
     Event event = new Event(List.of(), Date.from(Instant.EPOCH));
@@ -118,7 +118,9 @@ final class JsonCodecTest {
 
   @Test
   void strictMapperRejectsUnknownFields() {
-    PayloadType<Profile> strict = new JsonCodec<>(Profile.class, JsonFormat.of(new ObjectMapper()));
+    PayloadType<Profile> strict =
+        new JsonCodec<>(
+            Profile.class, JsonFormat.of(JsonMapper.builderWithJackson2Defaults().build()));
 
     assertThatThrownBy(() -> strict.read(bytes("{'name':'eve','admin':true}")))
         .isInstanceOf(MalformedEntityException.class)
