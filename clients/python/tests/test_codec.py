@@ -126,7 +126,7 @@ def test_replacing_a_value_keeps_the_fields_that_its_class_lacks() -> None:
 
 def test_another_class_of_a_union_gets_no_foreign_fields() -> None:
     written = Codec[Item | Model](Item | Model).encode_typed(Model(firstName="Ada"), b'{"name":"tea","gift":true}')
-    assert written[0] == b'{"firstName":"Ada"}'
+    assert written[0] == b'{"@type":"Model","firstName":"Ada"}'
 
 
 def test_a_union_of_dataclasses_has_the_form_of_a_sealed_interface_in_java() -> None:
@@ -147,12 +147,13 @@ def test_the_class_in_a_union_is_never_guessed(of: Any, data: bytes) -> None:
         Codec[object](of).decode(data)
 
 
-def test_models_that_a_union_cannot_tell_apart_are_refused() -> None:
+def test_a_union_of_models_has_the_form_of_a_sealed_interface_in_java() -> None:
     class Twin(Model):
-        pass
+        model_config = pydantic.ConfigDict(extra="forbid")
 
-    with pytest.raises(CodecError, match="both"):
-        Codec[object](Model | Twin).encode(Twin(firstName="Ada"))
+    codec = Codec[object](Model | Twin)
+    assert codec.encode(Twin(firstName="Ada")) == b'{"@type":"Twin","firstName":"Ada"}'
+    assert type(codec.decode(codec.encode(Twin(firstName="Ada")))) is Twin
 
 
 def test_a_class_with_the_same_fields_gets_no_foreign_fields() -> None:

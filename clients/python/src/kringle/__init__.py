@@ -7,7 +7,7 @@ Example:
 `kringle.blocking` has the same API without asyncio. The library logs to the logger ``kringle``.
 """
 
-from ._codec import Text
+from ._types import Text
 from ._version import __version__
 from .blobs import Blob, Blobs
 from .caches import Cache

@@ -13,6 +13,7 @@ from urllib.parse import quote
 
 import aiohttp
 
+from ._times import Duration, seconds
 from .errors import ConfigurationError, InvalidError
 
 _ODD_KEY = re.compile(r"(^|/)\.{0,2}(/|$)|[\x00-\x1f\\;]")
@@ -40,7 +41,7 @@ class Request:
     headers: dict[str, str] = field(default_factory=dict)
     is_read: bool = False
     is_repeatable: bool = False
-    timeout: float | None = None
+    timeout: Duration | None = None
     hold: float = 0
     patience: float = 2
     awaits_handler: bool = False
@@ -92,7 +93,7 @@ class Response:
         )
 
 
-def read(path: str, timeout: float | None = None) -> Request:
+def read(path: str, timeout: Duration | None = None) -> Request:
     """Returns a GET request."""
     return Request("GET", path, is_read=True, is_repeatable=True, timeout=timeout)
 
@@ -130,16 +131,16 @@ def query(**parameters: str | int | None) -> str:
     return "?" + "&".join(pairs) if pairs else ""
 
 
-def millis(seconds: float) -> int:
+def millis(length: Duration) -> int:
     """Converts a duration, rounding up."""
-    if not 0 <= seconds < math.inf:
-        raise InvalidError(f"a duration must be a finite number of seconds that is not negative, was {seconds!r}")
-    return math.ceil(seconds * 1000)
+    if not 0 <= seconds(length) < math.inf:
+        raise InvalidError(f"a duration must be a finite number of seconds that is not negative, was {length!r}")
+    return math.ceil(seconds(length) * 1000)
 
 
-def duration(seconds: float | None) -> str | None:
+def duration(length: Duration | None) -> str | None:
     """Returns a duration as a parameter."""
-    return None if seconds is None else f"{millis(seconds)}ms"
+    return None if length is None else f"{millis(length)}ms"
 
 
 def message_headers(headers: Mapping[str, str] | None) -> dict[str, str]:

@@ -16,6 +16,7 @@ from ._connections import AttemptError, Connections
 from ._nodes import Nodes
 from ._request import Request, Response, millis, read
 from ._settings import Settings
+from ._times import Duration, seconds
 from .errors import (
     AccessError,
     ClosedError,
@@ -140,10 +141,14 @@ class Transport:
                 task.cancel()
             await runtime.connections.close()
 
+    def timeout_of(self, given: Duration | None) -> float:
+        """Returns the timeout of a call in seconds."""
+        return self.timeout if given is None else seconds(given)
+
     async def send(self, request: Request) -> Response:
         """Returns a successful response, or raises a KringleError."""
         runtime = self.runtime()
-        timeout = self.timeout if request.timeout is None else request.timeout
+        timeout = self.timeout_of(request.timeout)
         if not timeout > 0:
             raise InvalidError(f"a timeout must be a positive number of seconds, was {timeout!r}")
         deadline = time.monotonic() + timeout

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 
 from ._events import read_chunk
 from ._request import Request, query, read, segment
+from ._times import Duration
 from ._transport import Transport, backoff
 from .errors import InvalidError, NotFoundError, OutcomeUnknownError, UnavailableError
 
@@ -89,7 +90,7 @@ class Blobs:
                 raise UnavailableError(f"the download of {blob} keeps failing at byte {offset}: see 'kringle status'")
             await asyncio.sleep(backoff(failures, first=0.2))
 
-    async def delete(self, blob: str, *, timeout: float | None = None) -> None:
+    async def delete(self, blob: str, *, timeout: Duration | None = None) -> None:
         """Deletes the blob with an id or name, and all its names, if it exists."""
         try:
             await self._transport.send(Request("DELETE", "/v1/blobs/" + segment(blob), timeout=timeout))

@@ -25,6 +25,7 @@ from . import _bridge
 from ._bridge import Caller, blocking, iterating
 from ._feed import Feed
 from ._settings import Source, StrPath
+from ._times import Duration
 from ._version import __version__
 from .blobs import use_once
 from .client import on_stop_signal
@@ -104,9 +105,9 @@ class Records(Generic[T]):
         key: str,
         change: Callable[[T | None], T | kringle.Delete | None],
         *,
-        ttl: float | None = None,
+        ttl: Duration | None = None,
         fence: int | None = None,
-        timeout: float | None = None,
+        timeout: Duration | None = None,
     ) -> T | None:
         """See `kringle.Records.update`. ``change`` runs in the calling thread."""
         caller = Caller()
@@ -135,7 +136,7 @@ class Transaction:
         """See `kringle.Transaction.get`."""
         return _bridge.run(lambda: self._inner.get(records._inner, key))
 
-    def put(self, records: Records[T], key: str, value: T, *, ttl: float | None = None) -> None:
+    def put(self, records: Records[T], key: str, value: T, *, ttl: Duration | None = None) -> None:
         """See `kringle.Transaction.put`."""
         self._inner.put(records._inner, key, value, ttl=ttl)
 
@@ -327,12 +328,12 @@ class Client:
         """See `kringle.Client.entities`."""
         return Entities(self._inner.entities(name, state, command, reply))
 
-    def lease(self, name: str, *, ttl: float = 10, wait: float = 0, holder: str | None = None) -> Lease:
+    def lease(self, name: str, *, ttl: Duration = 10, wait: Duration = 0, holder: str | None = None) -> Lease:
         """Acquires a lease; see `kringle.Client.lease`."""
         return Lease(self._inner.lease(name, ttl=ttl, wait=wait, holder=holder))
 
     def transaction(
-        self, body: Callable[[Transaction], R], *, fence: int | None = None, timeout: float | None = None
+        self, body: Callable[[Transaction], R], *, fence: int | None = None, timeout: Duration | None = None
     ) -> R:
         """See `kringle.Client.transaction`. ``body`` runs in the calling thread."""
         caller = Caller()
@@ -360,7 +361,7 @@ def connect(
     *,
     token: str | None = None,
     ca: StrPath | None = None,
-    timeout: float = 10,
+    timeout: Duration = 10,
     program: str = f"python/{__version__}",
 ) -> Client:
     """Returns a blocking client; see `kringle.connect`."""

@@ -12,6 +12,7 @@ from typing import Any, TypeVar, overload
 
 from ._codec import Codec
 from ._settings import Settings, Source, StrPath
+from ._times import Duration, seconds
 from ._transport import Transport
 from ._version import __version__
 from .blobs import Blobs
@@ -36,7 +37,7 @@ def connect(
     *,
     token: str | None = None,
     ca: StrPath | None = None,
-    timeout: float = 10,
+    timeout: Duration = 10,
     program: str = f"python/{__version__}",
 ) -> Client:
     """Returns a client for one event loop. It opens connections when they are needed, so the ring may be down.
@@ -58,7 +59,7 @@ def connect(
     """
     if not (program.isascii() and program.isprintable()):
         raise InvalidError(f"program must be ASCII text such as 'shop/1.4.2', was {program!r}")
-    return Client(Transport(Settings(source, token, ca), timeout, program))
+    return Client(Transport(Settings(source, token, ca), seconds(timeout), program))
 
 
 class Client:
@@ -135,7 +136,7 @@ class Client:
         """Returns a type of durable entity, to ask or to host."""
         return Entities(self._transport, name, Codec(state), Codec(command), Codec(reply))
 
-    def lease(self, name: str, *, ttl: float = 10, wait: float = 0, holder: str | None = None) -> Lease:
+    def lease(self, name: str, *, ttl: Duration = 10, wait: Duration = 0, holder: str | None = None) -> Lease:
         """Returns a lease to acquire, which raises LeaseTakenError if another holder keeps it for ``wait`` seconds.
 
         ``wait`` may be ``math.inf``. The lease passes on ``ttl`` seconds (1 to 86 400) after this process has died.
@@ -144,7 +145,7 @@ class Client:
         return Lease(self._transport, name, ttl, wait, holder)
 
     async def transaction(
-        self, body: Callable[[Transaction], Awaitable[R]], *, fence: int | None = None, timeout: float | None = None
+        self, body: Callable[[Transaction], Awaitable[R]], *, fence: int | None = None, timeout: Duration | None = None
     ) -> R:
         """Commits the writes of ``body`` together, and returns its result. If it raises, nothing is written.
 
@@ -163,7 +164,7 @@ class Client:
             await transaction._commit(fence)
             return result
 
-        return await until_no_conflict(attempt, self._transport.timeout if timeout is None else timeout)
+        return await until_no_conflict(attempt, self._transport.timeout_of(timeout))
 
     async def run(self) -> None:
         """Lets the workers run until SIGTERM or SIGINT, and then closes the client. Call it in the main thread.
@@ -182,7 +183,7 @@ class Client:
         if runtime.outcome.done() and (error := runtime.outcome.result()):
             raise error
 
-    async def close(self, grace: float = GRACE) -> None:
+    async def close(self, grace: Duration = GRACE) -> None:
         """Drains the workers as `Worker.close` does, ends streams and leases, and waits for the calls in flight.
 
         In a handler, it starts all that and returns at once.

@@ -9,6 +9,7 @@ from ._codec import ANY, Codec, as_content, content_of
 from ._events import Event
 from ._request import Request, keyed, message_headers, millis, query, segment
 from ._session import Result, Session
+from ._times import Duration
 from ._transport import Transport
 from .records import json_body
 from .services import expected_error
@@ -62,7 +63,7 @@ class Command(Delivery[C], Generic[S, C]):
         """Publishes a message."""
         self._add("publications", topic=topic, message=as_content(ANY.encode(message)))
 
-    def start_timer(self, name: str, delay: float, command: C) -> None:
+    def start_timer(self, name: str, delay: Duration, command: C) -> None:
         """Sends this entity a command after ``delay`` seconds, in place of any timer with that name."""
         self._add("timers", name=name, delayMillis=millis(delay), command=as_content(self._codec.encode(command)))
 
@@ -110,7 +111,7 @@ class Entities(Generic[S, C, R]):
         *,
         idempotency_key: str | None = None,
         headers: Mapping[str, str] | None = None,
-        timeout: float | None = None,
+        timeout: Duration | None = None,
     ) -> R:
         """Returns the entity's reply, or raises its ServiceError, a HandlerError, or NotFoundError without a host.
 
@@ -125,7 +126,7 @@ class Entities(Generic[S, C, R]):
         *,
         idempotency_key: str | None = None,
         headers: Mapping[str, str] | None = None,
-        timeout: float | None = None,
+        timeout: Duration | None = None,
     ) -> None:
         """Like `ask`, for a command without a reply. It returns once the entity has handled the command."""
         await self._send(key, command, True, idempotency_key, headers, timeout)
@@ -137,7 +138,7 @@ class Entities(Generic[S, C, R]):
         tell: bool,
         once: str | None,
         headers: Mapping[str, str] | None,
-        timeout: float | None,
+        timeout: Duration | None,
     ) -> bytes:
         path = keyed("/v1/entities/" + self._name, key, tell=tell)
         request = Request("POST", path, self._command.encode(command), message_headers(headers), timeout=timeout)

@@ -8,6 +8,8 @@ from __future__ import annotations
 import json
 from typing import Any
 
+from ._times import Duration
+
 
 class KringleError(Exception):
     """The base class of all errors.
@@ -109,7 +111,7 @@ class NonRetryableError(Exception):
 class RetryAfterError(Exception):
     """Raised by a task's handler to fail the attempt, and delay the next one by ``delay`` seconds."""
 
-    def __init__(self, reason: str, delay: float) -> None:
+    def __init__(self, reason: str, delay: Duration) -> None:
         super().__init__(reason)
         self.delay = delay
 

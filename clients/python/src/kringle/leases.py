@@ -14,6 +14,7 @@ from typing import Any
 
 from ._events import log
 from ._request import Request, Response, duration, query, segment
+from ._times import Duration, seconds
 from ._transport import Runtime, Transport, backoff
 from .errors import (
     ConflictError,
@@ -43,13 +44,13 @@ class Lease:
         fence: The fencing token, which is higher for each new holder.
     """
 
-    def __init__(self, transport: Transport, name: str, ttl: float, wait: float, holder: str | None) -> None:
+    def __init__(self, transport: Transport, name: str, ttl: Duration, wait: Duration, holder: str | None) -> None:
         self.name = name
         self.fence = 0
         self._transport = transport
         self._path = "/v1/leases/" + segment(name)
-        self._ttl = ttl
-        self._wait = wait
+        self._ttl = seconds(ttl)
+        self._wait = seconds(wait)
         self._holder = holder or f"{socket.gethostname()}:{os.getpid()}"
         self._ring = ""
         self._runtime: Runtime | None = None
@@ -65,10 +66,10 @@ class Lease:
         """Whether this process may rely on the lease now. It reads the clock, so it is right after a pause too."""
         return time.monotonic() < self._valid_until and self._runtime is not None and self._runtime.pid == os.getpid()
 
-    async def wait_lost(self, timeout: float | None = None) -> bool:
+    async def wait_lost(self, timeout: Duration | None = None) -> bool:
         """Waits until the lease is lost or released, and returns False if ``timeout`` seconds pass first."""
         with contextlib.suppress(asyncio.TimeoutError):
-            await asyncio.wait_for(self._ended.wait(), timeout)
+            await asyncio.wait_for(self._ended.wait(), None if timeout is None else seconds(timeout))
         return not self.is_held
 
     async def release(self) -> None:
@@ -132,7 +133,7 @@ class Lease:
             # The grant counts from the first request, which has waited in line.
             self._renewed(await self._transport.send(self._about("POST", "/renew", self._transport.timeout)))
 
-    def _about(self, method: str, action: str, timeout: float) -> Request:
+    def _about(self, method: str, action: str, timeout: Duration) -> Request:
         path = f"{self._path}/{self.fence}{action}{query(ring=self._ring)}"
         return Request(
             method, path, is_repeatable=True, is_control=True, timeout=timeout, patience=min(2, self._ttl / 6)

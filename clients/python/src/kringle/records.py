@@ -13,6 +13,7 @@ from typing import Any, Generic, TypeVar
 
 from ._codec import Codec, content_of
 from ._request import Request, Response, duration, keyed, query, read
+from ._times import Duration
 from ._transport import Transport, backoff
 from .errors import CodecError, ConflictError, InvalidError, NotFoundError
 from .watches import Watch
@@ -73,12 +74,12 @@ class Records(Generic[T]):
         except NotFoundError:
             return None
 
-    async def get(self, key: str, *, timeout: float | None = None) -> T | None:
+    async def get(self, key: str, *, timeout: Duration | None = None) -> T | None:
         """Returns the value, or None if there is none."""
         record = await self.get_record(key, timeout=timeout)
         return record.value if record else None
 
-    async def get_record(self, key: str, *, timeout: float | None = None) -> Record[T] | None:
+    async def get_record(self, key: str, *, timeout: Duration | None = None) -> Record[T] | None:
         """Returns the value with its version, or None if there is none."""
         response = await self._send(read(self._path("kv", key), timeout))
         if not response:
@@ -90,11 +91,11 @@ class Records(Generic[T]):
         key: str,
         value: T,
         *,
-        ttl: float | None = None,
+        ttl: Duration | None = None,
         if_version: int | None = None,
         if_absent: bool = False,
         fence: int | None = None,
-        timeout: float | None = None,
+        timeout: Duration | None = None,
     ) -> int:
         """Writes a value, and returns its version. It replaces any expiry. A failed condition raises ConflictError."""
         body, media_type = self._encode(value)
@@ -105,7 +106,7 @@ class Records(Generic[T]):
         return (await self._transport.send(Request("PUT", path, body, headers, timeout=timeout).once())).version()
 
     async def delete(
-        self, key: str, *, if_version: int | None = None, fence: int | None = None, timeout: float | None = None
+        self, key: str, *, if_version: int | None = None, fence: int | None = None, timeout: Duration | None = None
     ) -> bool:
         """Deletes a record, and returns whether it had a value. A failed condition raises ConflictError."""
         request = Request("DELETE", self._path("kv", key), None, _conditions(if_version, fence), timeout=timeout)
@@ -116,9 +117,9 @@ class Records(Generic[T]):
         key: str,
         change: Callable[[T | None], T | Delete | Awaitable[T | Delete | None] | None],
         *,
-        ttl: float | None = None,
+        ttl: Duration | None = None,
         fence: int | None = None,
-        timeout: float | None = None,
+        timeout: Duration | None = None,
     ) -> T | None:
         """Replaces the value with the result of ``change``, and returns the new value.
 
@@ -139,10 +140,10 @@ class Records(Generic[T]):
             await self._replace(key, current, new, ttl, fence, left())
             return new
 
-        return await until_no_conflict(attempt, self._transport.timeout if timeout is None else timeout)
+        return await until_no_conflict(attempt, self._transport.timeout_of(timeout))
 
     async def _replace(
-        self, key: str, old: Response | None, new: T | None, ttl: float | None, fence: int | None, timeout: float
+        self, key: str, old: Response | None, new: T | None, ttl: Duration | None, fence: int | None, timeout: Duration
     ) -> None:
         try:
             if new is None:
@@ -159,7 +160,13 @@ class Records(Generic[T]):
             raise StaleReadError from conflict
 
     async def increment(
-        self, key: str, by: int = 1, *, ttl: float | None = None, fence: int | None = None, timeout: float | None = None
+        self,
+        key: str,
+        by: int = 1,
+        *,
+        ttl: Duration | None = None,
+        fence: int | None = None,
+        timeout: Duration | None = None,
     ) -> int:
         """Adds to a 64-bit counter, and returns the sum. ``ttl`` applies only if this creates the counter."""
         path = self._path("counters", key, by=str(by), ttl=duration(ttl))
@@ -167,36 +174,36 @@ class Records(Generic[T]):
         return int((await self._transport.send(request.once())).json()["value"])
 
     async def expire(
-        self, key: str, ttl: float | None, *, fence: int | None = None, timeout: float | None = None
+        self, key: str, ttl: Duration | None, *, fence: int | None = None, timeout: Duration | None = None
     ) -> bool:
         """Sets the time to live, or removes it if ``ttl`` is None. Returns whether the key has a value."""
         path = self._path("expiry", key, ttl=duration(ttl))
         request = Request("DELETE" if ttl is None else "PUT", path, None, _conditions(None, fence), timeout=timeout)
         return await self._send(request.once()) is not None
 
-    async def ttl(self, key: str, *, timeout: float | None = None) -> float | None:
+    async def ttl(self, key: str, *, timeout: Duration | None = None) -> float | None:
         """Returns the seconds until a record expires; None if it does not, or has no value."""
         response = await self._send(read(self._path("expiry", key), timeout))
         left = response.json().get("ttlMillis") if response else None
         return None if left is None else left / 1000
 
-    async def count(self, prefix: str = "", *, timeout: float | None = None) -> int:
+    async def count(self, prefix: str = "", *, timeout: Duration | None = None) -> int:
         """Counts the keys with a prefix. Millions of keys need a longer timeout."""
         request = read("/v1/kv:count" + query(prefix=self._prefix + prefix), timeout)
-        request.hold = request.timeout or self._transport.timeout
+        request.hold = self._transport.timeout_of(timeout)
         return int((await self._transport.send(request)).json()["count"])
 
-    async def scan(self, prefix: str = "", *, timeout: float | None = None) -> AsyncIterator[Record[T]]:
+    async def scan(self, prefix: str = "", *, timeout: Duration | None = None) -> AsyncIterator[Record[T]]:
         """Yields the records with a prefix, by their UTF-8 bytes. It is no snapshot; the timeout is per page."""
         async for each in self._list("kv", "records", prefix, timeout):
             yield Record(each["key"][len(self._prefix) :], self._codec.decode(content_of(each)), each["version"])
 
-    async def keys(self, prefix: str = "", *, timeout: float | None = None) -> AsyncIterator[str]:
+    async def keys(self, prefix: str = "", *, timeout: Duration | None = None) -> AsyncIterator[str]:
         """Like `scan`, without reading the values."""
         async for key in self._list("kv:keys", "keys", prefix, timeout):
             yield key[len(self._prefix) :]
 
-    async def _list(self, route: str, name: str, prefix: str, timeout: float | None) -> AsyncIterator[Any]:
+    async def _list(self, route: str, name: str, prefix: str, timeout: Duration | None) -> AsyncIterator[Any]:
         after = None
         while True:
             path = f"/v1/{route}" + query(prefix=self._prefix + prefix, limit=_PAGE, after=after)

@@ -9,6 +9,7 @@ from ._codec import ANY, Codec, content_of
 from ._events import Event
 from ._request import Request, duration, keyed, message_headers, query, segment
 from ._session import Result, Session
+from ._times import Duration
 from ._transport import Transport
 from .errors import ServiceError
 from .workers import Delivery, Handler, Job, Rules, Worker, checked
@@ -54,7 +55,7 @@ class Service(Generic[T, R]):
         idempotency_key: str | None = None,
         idempotent: bool = False,
         headers: Mapping[str, str] | None = None,
-        timeout: float | None = None,
+        timeout: Duration | None = None,
     ) -> R:
         """Returns the handler's response, or raises its ServiceError, a HandlerError, or NotFoundError without a host.
 
@@ -63,7 +64,7 @@ class Service(Generic[T, R]):
         """
         body = self._request.encode(request)
         call = Request("POST", keyed(self._path, key), body, message_headers(headers), is_repeatable=idempotent)
-        call.timeout = call.hold = self._transport.timeout if timeout is None else timeout
+        call.timeout = call.hold = self._transport.timeout_of(timeout)
         call.awaits_handler = True
         response = await self._transport.send(call if idempotency_key is None else call.once(idempotency_key))
         return self._response.decode(response.body)
@@ -73,7 +74,7 @@ class Service(Generic[T, R]):
         handler: Handler[Call[T], R],
         *,
         concurrency: int = 16,
-        deduplicate: float | None = None,
+        deduplicate: Duration | None = None,
         idempotent: bool = False,
     ) -> Worker:
         """Handles calls, up to ``concurrency`` at a time.

@@ -12,6 +12,7 @@ from ._codec import ANY, Codec, content_of
 from ._events import Event, log
 from ._request import Request, duration, message_headers, millis, query, read, segment
 from ._session import Result, Session
+from ._times import Duration
 from ._transport import Transport
 from .errors import CodecError, NonRetryableError, NotFoundError, RetryAfterError
 from .workers import Delivery, Handler, Job, Rules, Worker, checked
@@ -76,18 +77,18 @@ class Queue(Generic[T]):
         self,
         value: T,
         *,
-        delay: float | None = None,
+        delay: Duration | None = None,
         unique: str | None = None,
         lane: str | None = None,
         tenant: str | None = None,
         priority: int | None = None,
         max_attempts: int | None = None,
-        attempt_timeout: float | None = None,
-        expire_after: float | None = None,
-        retry_delay: float | None = None,
+        attempt_timeout: Duration | None = None,
+        expire_after: Duration | None = None,
+        retry_delay: Duration | None = None,
         headers: Mapping[str, str] | None = None,
         idempotency_key: str | None = None,
-        timeout: float | None = None,
+        timeout: Duration | None = None,
     ) -> str:
         """Stores a task on a majority of the queue's replicas, and returns its id.
 
@@ -109,7 +110,7 @@ class Queue(Generic[T]):
         request = Request("POST", f"{self._path}/tasks{options}", body, message_headers(headers), timeout=timeout)
         return str((await self._transport.send(request.once(idempotency_key))).json()["id"])
 
-    async def status(self, task: str, *, timeout: float | None = None) -> TaskStatus | None:
+    async def status(self, task: str, *, timeout: Duration | None = None) -> TaskStatus | None:
         """Returns the state of a task; None if the queue does not know it, or no longer remembers it."""
         try:
             found = (await self._transport.send(read(f"{self._path}/tasks/{segment(task)}", timeout))).json()

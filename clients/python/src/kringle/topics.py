@@ -10,11 +10,12 @@ import os
 from collections.abc import Mapping
 from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
-from ._codec import ANY, Codec, _portable_time, content_of
+from ._codec import ANY, Codec, content_of
 from ._events import Event, EventStream, log
 from ._feed import Feed
 from ._request import Request, duration, message_headers, query, read, segment
 from ._session import Result, Session
+from ._times import Duration, read_time
 from ._transport import Transport
 from .errors import DeclineError, MissedMessagesError, NonRetryableError, _of_gap
 from .workers import Delivery, Handler, Job, Rules, Worker, checked
@@ -47,7 +48,7 @@ class Message(Delivery[T]):
     @functools.cached_property
     def time(self) -> datetime.datetime:
         """When it was published."""
-        return datetime.datetime.fromisoformat(_portable_time(self._time))
+        return read_time(self._time, datetime.datetime)
 
 
 class Subscription(Feed[Message[T]]):
@@ -151,7 +152,7 @@ class Topic(Generic[T]):
         *,
         headers: Mapping[str, str] | None = None,
         idempotency_key: str | None = None,
-        timeout: float | None = None,
+        timeout: Duration | None = None,
     ) -> int:
         """Stores a message on a majority of the topic's replicas, and returns its sequence number.
 
@@ -176,8 +177,8 @@ class Topic(Generic[T]):
         concurrency: int = 1,
         start: Start = "now",
         max_attempts: int | None = None,
-        retry_delay: float | None = None,
-        ack_timeout: float | None = None,
+        retry_delay: Duration | None = None,
+        ack_timeout: Duration | None = None,
         on_missed: Handler[MissedMessagesError, object] | None = None,
     ) -> Worker:
         """Joins a consumer group, whose members share the messages. Each is handled at least once.
@@ -218,7 +219,7 @@ class Topic(Generic[T]):
         reply: Any = Any,
         idempotent: bool = False,
         headers: Mapping[str, str] | None = None,
-        timeout: float | None = None,
+        timeout: Duration | None = None,
     ) -> Any:
         """Offers a message to one subscriber at a time, and returns the reply of the first that accepts it.
 
@@ -227,7 +228,7 @@ class Topic(Generic[T]):
         """
         path = self._path + "/anycast" + query(idempotent=idempotent)
         request = Request("POST", path, self._codec.encode(value), message_headers(headers), is_repeatable=idempotent)
-        request.timeout = request.hold = self._transport.timeout if timeout is None else timeout
+        request.timeout = request.hold = self._transport.timeout_of(timeout)
         request.awaits_handler = True
         return Codec[Any](reply).decode((await self._transport.send(request)).body)
 

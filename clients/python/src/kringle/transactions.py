@@ -8,6 +8,7 @@ from typing import Any, TypeVar
 
 from ._codec import as_content, content_of
 from ._request import Request, duration
+from ._times import Duration
 from ._transport import Transport
 from .errors import ConflictError, InvalidError
 from .records import Records, StaleReadError, json_body
@@ -40,10 +41,11 @@ class Transaction:
             data = self._reads[name][1]
         return None if data is None else records._codec.decode(data)
 
-    def put(self, records: Records[T], key: str, value: T, *, ttl: float | None = None) -> None:
+    def put(self, records: Records[T], key: str, value: T, *, ttl: Duration | None = None) -> None:
         """Writes a value at the commit. A record that was read keeps the fields that the type does not declare."""
         name = self._name(records, key)
-        data, media_type = records._encode(value, self._reads.get(name, (0, None))[1])
+        replaced = self._writes.get(name, self._reads[name])[1] if name in self._reads else None
+        data, media_type = records._encode(value, replaced)
         operation = {"put": name, "contentType": media_type, **as_content(data)}
         if expiry := duration(ttl):
             operation["ttl"] = expiry

@@ -17,6 +17,7 @@ from ._events import Event, EventStream, log, open_stream, reopen_stream
 from ._request import read
 from ._session import Result, Session
 from ._threads import Threads
+from ._times import Duration, seconds
 from ._transport import Transport
 from .errors import InvalidError, KringleError
 
@@ -127,14 +128,14 @@ class Worker:
         if self._failure:
             raise self._failure
 
-    async def close(self, grace: float = GRACE) -> None:
+    async def close(self, grace: Duration = GRACE) -> None:
         """Takes no new work, and gives running handlers ``grace`` seconds to finish.
 
         It then cancels them, and their tasks and messages go back without using up an attempt. A handler in a thread
         cannot be stopped, and only sees ``is_cancelled``. In a handler, this starts the closing and returns at once.
         """
         if self._transport.started() is self._runtime:
-            closing = self._begin_closing(grace)
+            closing = self._begin_closing(seconds(grace))
             if not IS_IN_HANDLER.get():
                 await asyncio.shield(closing)
 

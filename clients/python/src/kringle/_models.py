@@ -1,0 +1,69 @@
+"""Finds the fields of a Pydantic model whose JSON would differ from that of a dataclass, and so from Java's."""
+
+from __future__ import annotations
+
+import dataclasses
+import datetime
+import decimal
+import enum
+import functools
+from typing import Any
+
+from ._types import class_of, has_fields, parts_of
+
+_DIFFERING = (bytes, decimal.Decimal, enum.Enum, datetime.date, datetime.time, datetime.timedelta)
+_PORTABLE_MODULES = ("builtins", "collections.abc", "types", "typing", "uuid", "annotated_types", "pydantic.fields")
+
+
+@dataclasses.dataclass(frozen=True)
+class Field:
+    """A field that Kringle converts, with the names under which it is read and written."""
+
+    name: str
+    type: Any
+    read_as: str
+    written_as: str
+
+
+@functools.lru_cache(maxsize=1024)
+def portable_fields(model: Any) -> tuple[Field, ...]:
+    """Leaves out each field for which the model has chosen a form, by a serializer, a validator or a setting."""
+    if not model.__pydantic_complete__:
+        model.model_rebuild()
+    chosen = _fields_with_own_form(model)
+    return tuple(
+        Field(name, field.annotation, field.validation_alias or name, field.serialization_alias or name)
+        for name, field in model.model_fields.items()
+        if not chosen & {name, "*"}
+        and not field.exclude
+        and isinstance(field.validation_alias or name, str)
+        and _differs([*parts_of(field.annotation), *field.metadata])
+    )
+
+
+def _fields_with_own_form(model: Any) -> set[str]:
+    declared = model.__pydantic_decorators__
+    forms = [value for name, value in model.model_config.items() if name.startswith("ser_json_")]
+    if (
+        model.__pydantic_root_model__
+        or declared.model_serializers
+        or any(each.info.mode != "after" for each in declared.model_validators.values())
+        or not set(forms).isdisjoint({"utf8", "hex", "float", "seconds", "milliseconds"})
+    ):
+        return {"*"}
+    early = [each for each in declared.field_validators.values() if each.info.mode != "after"]
+    return {name for each in [*early, *declared.field_serializers.values()] for name in each.info.fields}
+
+
+def _differs(parts: list[Any]) -> bool:
+    others = [part for part in parts if not _is_differing(part)]
+    return len(others) < len(parts) and all(_module_of(part) in _PORTABLE_MODULES for part in others)
+
+
+def _is_differing(of: Any) -> bool:
+    return isinstance(class_of(of), type) and (has_fields(of) or issubclass(class_of(of), _DIFFERING))
+
+
+def _module_of(part: Any) -> str:
+    origin = class_of(part)
+    return (origin if isinstance(origin, type) else type(origin)).__module__
