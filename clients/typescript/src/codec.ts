@@ -2,6 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { inspect } from "node:util";
 import { CodecError } from "./errors.js";
 import { parse, stringify } from "./json.js";
+import { merge } from "./merge.js";
 
 /**
  * Converts values to and from bytes. What it throws reaches the caller as a {@link CodecError}.
@@ -18,6 +19,7 @@ export interface Codec<T> {
 
 /**
  * The default, which Java uses too. An integer beyond 2^53 reads as a bigint, and a bigint is written as a number.
+ * Another number that no double can hold reads as a Decimal.
  * A Uint8Array is written unchanged, or in Base64 if it is part of an object.
  */
 export const json: Codec<any> = {
@@ -64,6 +66,14 @@ export function encode<T>(codec: Codec<T>, value: T): Buffer {
     const hint = "pass JSON data or a Uint8Array, or give the handle another codec";
     throw Object.assign(new CodecError(`cannot encode the value: ${reasonOf(cause)}; ${hint}`), { cause });
   }
+}
+
+/** @internal Keeps what the codec cannot read of the JSON that the value replaces. */
+export function encodeChange<T>(codec: Codec<T>, value: T, stored: Buffer | undefined): Buffer {
+  const data = encode(codec, value);
+  if (!stored || codec.contentType !== json.contentType || value instanceof Uint8Array) return data;
+  const rewrite = (each: string) => encode(codec, decode(codec, Buffer.from(each))).toString();
+  return Buffer.from(merge(data.toString(), stored.toString(), rewrite));
 }
 
 /** @internal */

@@ -1,4 +1,4 @@
-import { asContent, type Codec, type Content, contentOf, decode, encode, json } from "./codec.js";
+import { asContent, type Codec, type Content, contentOf, decode, encode, encodeChange, json } from "./codec.js";
 import type { Event } from "./events.js";
 import type { SendOptions, WorkOptions } from "./options.js";
 import { checkName, keyed, message, millis, once, query, segment } from "./request.js";
@@ -79,7 +79,7 @@ export class Command<S, C> extends Delivery<C> {
   effect(reply: Buffer): Result {
     const effect: Record<string, unknown> = { reply: asContent(reply), ...this.#outbox };
     for (const state of this.#state ?? []) {
-      const data = state === undefined ? undefined : encode(this.#codecs.state, state);
+      const data = state === undefined ? undefined : encodeChange(this.#codecs.state, state, this.#stored);
       if (!data) effect.delete = !!this.#stored;
       else if (!this.#stored?.equals(data)) effect.state = asContent(data);
     }

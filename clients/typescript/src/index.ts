@@ -2,6 +2,7 @@ export type { Blobs, BlobSource, StoredBlob } from "./blobs.js";
 export type { Cache } from "./caches.js";
 export { type Client, connect, type ConnectOptions } from "./client.js";
 export { bytes, type Codec, json, text } from "./codec.js";
+export { Decimal } from "./decimal.js";
 export type { Command, Entities, EntityCodecs } from "./entities.js";
 export * from "./errors.js";
 export type { Lease, LeaseOptions } from "./leases.js";

@@ -1,11 +1,16 @@
-const LONG_DIGITS = /\d{16}/;
+import { Decimal, isExact } from "./decimal.js";
+
+/** A double holds every number of up to 15 digits whose exponent has up to two. */
+const MAY_BE_INEXACT = /[\d.]{16}|\d[eE][+-]?\d{3}/;
 const INTEGER = /^-?[1-9]\d*$/;
 
-/** Like JSON.parse, but returns an integer beyond 2^53 as a bigint. */
+/** Like JSON.parse, but returns a bigint for an integer beyond 2^53, and a Decimal for another number that it would round. */
 export function parse(text: string): any {
-  if (!LONG_DIGITS.test(text)) return JSON.parse(text);
+  if (!MAY_BE_INEXACT.test(text)) return JSON.parse(text);
   return JSON.parse(text, (_, value, { source = "" }) => {
-    return INTEGER.test(source) && !Number.isSafeInteger(value) ? BigInt(source) : value;
+    if (typeof value !== "number") return value;
+    if (INTEGER.test(source)) return Number.isSafeInteger(value) ? value : BigInt(source);
+    return isExact(value, source) ? value : new Decimal(source);
   });
 }
 
@@ -16,10 +21,12 @@ export function stringify(value: unknown): string {
     if (typeof each === "bigint") return JSON.rawJSON(String(each));
     // With an exponent, a large number does not read back as a bigint.
     if (typeof each === "number" && Math.abs(each) > Number.MAX_SAFE_INTEGER) return JSON.rawJSON(each.toExponential());
-    if (typeof each !== "object" || each === null) return each;
+    if (typeof each !== "object") return each;
     const original: unknown = this[key];
+    if (each === null && original instanceof Date) throw new TypeError("JSON has no form for an invalid Date");
+    if (each === null) return each;
     if (original instanceof Uint8Array) return Buffer.from(original).toString("base64");
-    if (each instanceof Error || Symbol.toStringTag in each) {
+    if (each instanceof Error || each instanceof RegExp || Symbol.toStringTag in each) {
       throw new TypeError(`JSON has no form for a ${each.constructor?.name}`);
     }
     return each;

@@ -1,4 +1,4 @@
-import { bytes, type Codec, type Content, contentOf, decode, encode } from "./codec.js";
+import { bytes, type Codec, type Content, contentOf, decode, encodeChange } from "./codec.js";
 import { StaleReadError, untilNoConflict } from "./conflicts.js";
 import { CodecError, ConflictError, InvalidError } from "./errors.js";
 import type { Options, WriteOptions } from "./options.js";
@@ -178,11 +178,11 @@ export class Records<T> {
   }
 
   /** @internal */
-  encode(value: T): Buffer {
+  encode(value: T, replacing?: Buffer): Buffer {
     if (value === undefined || value === null) {
       throw new CodecError(`${value} stands for no value: delete the record instead`);
     }
-    return encode(this.codec, value);
+    return encodeChange(this.codec, value, replacing);
   }
 
   /** @internal */
@@ -206,7 +206,7 @@ export class Records<T> {
       await this.put(key, value, { ...options, ifAbsent: true });
     } else {
       const path = this.#path("kv", key, { ttl: duration(options.ttl), "keep-ttl": options.ttl === undefined });
-      const request = guarded("PUT", path, this.encode(value), { ...options, ifVersion: old.version() });
+      const request = guarded("PUT", path, this.encode(value, old.body), { ...options, ifVersion: old.version() });
       request.headers["content-type"] = old.header("content-type") ?? this.contentTypeOf(value);
       await this.#transport.send(request);
     }

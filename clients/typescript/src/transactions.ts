@@ -42,7 +42,8 @@ export class Transaction {
   /** Writes a value at the commit. `ttl` is in milliseconds. */
   put<T>(records: Records<T>, key: string, value: T, { ttl }: { ttl?: number } = {}): void {
     const name = this.#name(records, key);
-    const data = records.encode(value);
+    const read = this.#reads.get(name);
+    const data = records.encode(value, read && (this.#writes.get(name) ?? read).data);
     const operation = { put: name, contentType: records.contentTypeOf(value), ttl: duration(ttl), ...asContent(data) };
     this.#writes.set(name, { operation, data });
   }
