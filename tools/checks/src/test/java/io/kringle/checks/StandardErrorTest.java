@@ -33,4 +33,23 @@ final class StandardErrorTest {
 
     assertThat(writers).containsExactlyInAnyOrderElementsOf(REASONS.keySet());
   }
+
+  /** {@code StandardOutput} escapes whatever any command prints to a terminal. */
+  @Test
+  void noCommandBypassesTheEscapingOfStandardOutput() {
+    var openers =
+        KRINGLE.stream()
+            .filter(type -> type.getName().startsWith("io.kringle.cli."))
+            .flatMap(type -> type.getAccessesFromSelf().stream())
+            .filter(access ->
+                access
+                    .getTarget()
+                    .getFullName()
+                    .matches(
+                        "java.io.FileDescriptor.(out|err)|java.lang.System.setOut.*|java.io.Console.*"))
+            .map(access -> access.getOriginOwner().getSimpleName())
+            .distinct();
+
+    assertThat(openers).containsExactly("StandardOutput");
+  }
 }

@@ -1,7 +1,9 @@
 package io.kringle.node.metrics;
 
+import io.kringle.common.io.ControlCharacters;
 import io.kringle.node.spi.observe.OperationTimers;
 import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.core.instrument.config.MeterFilterReply;
@@ -17,7 +19,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 
-/** Adds help texts to meters, and histogram buckets to timers. */
+/** Adds help texts to meters and histogram buckets to timers, and escapes users' text in labels. */
 final class MeterConventions implements MeterFilter {
   /** Redundant meters that {@code promtool} rejects. */
   private static final List<String> EXCLUDED = List.of("process.cpu.time", "system.cpu.count");
@@ -57,10 +59,16 @@ final class MeterConventions implements MeterFilter {
   @Override
   public Meter.Id map(Meter.Id id) {
     String text = help.get(id.getName());
-    return text == null
-        ? id
-        : new Meter.Id(
-            id.getName(), Tags.of(id.getTagsAsIterable()), id.getBaseUnit(), text, id.getType());
+    if (text == null) {
+      return id;
+    }
+    Tags labels = Tags.of(id.getTags().stream().map(MeterConventions::escaped).toList());
+    return new Meter.Id(id.getName(), labels, id.getBaseUnit(), text, id.getType());
+  }
+
+  /** Prometheus's format escapes a line feed, but no other control character. */
+  private static Tag escaped(Tag label) {
+    return Tag.of(label.getKey(), ControlCharacters.escape(label.getValue()));
   }
 
   @Override
