@@ -161,7 +161,10 @@ class Fleet:
     def scale_down(self):
         report('scaling down to three servers; a container restarts after its node has left')
         self.guide.follow('Scale down', 1)
-        [last] = [pod for pod in self.lab.pods('default') if pod.name == 'kringle-4']
+        left = sorted(self.lab.pods('default'), key=lambda pod: pod.name)[3:]
+        # Until its probe has failed often enough, the Service still sends requests to a node that has left.
+        self.lab.wait(lambda: not any(pod.is_ready for pod in left), 'the nodes that have left to be unready')
+        last = left[-1]
         self.lab.may_exit.append(last)
         last.process.kill()
         self.lab.wait(lambda: last.restarts and last.probe(last.container['livenessProbe']), 'kringle-4 to restart')
