@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { inspect } from "node:util";
 import { CodecError } from "./errors.js";
-import { parse, stringify } from "./json.js";
+import { mayChangeDigits, parse, stringify } from "./json.js";
 import { merge } from "./merge.js";
 
 /**
@@ -72,6 +72,7 @@ export function encode<T>(codec: Codec<T>, value: T): Buffer {
 export function encodeChange<T>(codec: Codec<T>, value: T, stored: Buffer | undefined): Buffer {
   const data = encode(codec, value);
   if (!stored || codec.contentType !== json.contentType || value instanceof Uint8Array) return data;
+  if (codec === json && !mayChangeDigits(stored.toString())) return data;
   const rewrite = (each: string) => encode(codec, decode(codec, Buffer.from(each))).toString();
   return Buffer.from(merge(data.toString(), stored.toString(), rewrite));
 }

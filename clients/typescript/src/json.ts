@@ -2,6 +2,8 @@ import { Decimal, isExact } from "./decimal.js";
 
 /** A double holds every number of up to 15 digits whose exponent has up to two. */
 const MAY_BE_INEXACT = /[\d.]{16}|\d[eE][+-]?\d{3}/;
+/** Ends with a zero, has an exponent or would get one, or has more digits than every double holds. */
+const UNUSUAL_NUMBER = /\.\d*0(?!\d)|\.0{6}|\d[eE]|[\d.]{16}/;
 const INTEGER = /^-?[1-9]\d*$/;
 
 /** Like JSON.parse, but returns a bigint for an integer beyond 2^53, and a Decimal for another number that it would round. */
@@ -12,6 +14,11 @@ export function parse(text: string): any {
     if (INTEGER.test(source)) return Number.isSafeInteger(value) ? value : BigInt(source);
     return isExact(value, source) ? value : new Decimal(source);
   });
+}
+
+/** Returns false if each number would be written again as it is. */
+export function mayChangeDigits(text: string): boolean {
+  return UNUSUAL_NUMBER.test(text);
 }
 
 /** Like JSON.stringify, but writes bigints, and throws for what that would silently lose. */

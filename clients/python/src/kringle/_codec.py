@@ -8,7 +8,7 @@ from typing import Any, Generic, TypeVar, cast
 from . import _json
 from ._merge import lost_fields, merge
 from ._reading import read
-from ._types import Text
+from ._types import Text, is_model
 from ._writing import writer_for
 from .errors import CodecError
 
@@ -41,7 +41,8 @@ class Codec(Generic[T]):
                 f"cannot encode a {type(value).__name__}: {failure}; "
                 "pass JSON data, a dataclass, a Pydantic model or bytes"
             ) from failure
-        if self._type is not Any:
+        # A model has been read back already.
+        if self._type is not Any and not (type(value) is self._type and is_model(value)):
             self._require_readable(data)
         return data, media_type
 
@@ -52,7 +53,7 @@ class Codec(Generic[T]):
             copy = writer.write(read(text, self._type))
             if lost := lost_fields(_json.parse(text), _json.parse(copy)):
                 raise TypeError(f"the declared type would lose {', '.join(sorted(lost))}; name the subclass in a union")
-        if replacing is None:
+        if replacing is None or (self._type is Any and not _json.may_change_digits(replacing.decode())):
             return text
         return merge(text, replacing.decode(), lambda each: writer.write(read(each, self._type)))
 

@@ -16,6 +16,10 @@ TAG = "@type"
 _MARK = secrets.token_hex(16)
 _MARKED = re.compile(f'"{_MARK}([0-9a-f]*)"')
 
+# Ends with a zero, would get an exponent, or may have more digits than a float. A first character makes a search fast.
+_UNUSUAL_FRACTION = re.compile(r"\.(?:\d+0(?!\d)|0{4}|\d{8}|(?<=\d{8}\.))")
+_EXPONENT = re.compile(r"[eE](?<=\d.)[-+]?\d+\s*(?:[,\]}]|$)")
+
 
 @dataclasses.dataclass(frozen=True, slots=True)
 class Verbatim:
@@ -47,11 +51,24 @@ def _plain_number(text: str) -> float | decimal.Decimal:
     return float(number) if isinstance(number, float) else number
 
 
-# Each gives a Decimal for a number that no float can hold.
-parse = json.JSONDecoder(parse_float=_plain_number).decode
-parse_for_types = json.JSONDecoder(parse_float=_number).decode
-
+_parse_exactly = json.JSONDecoder(parse_float=_plain_number).decode
+_parse_with_digits = json.JSONDecoder(parse_float=_number).decode
 parse_verbatim = json.JSONDecoder(parse_float=Verbatim).decode
+
+
+def may_change_digits(text: str) -> bool:
+    """Returns False if each number would be written again as it is."""
+    return bool(_UNUSUAL_FRACTION.search(text) or _EXPONENT.search(text))
+
+
+def parse(text: str) -> Any:
+    """Like json.loads, but gives a Decimal for a number that no float can hold."""
+    return _parse_exactly(text) if may_change_digits(text) else json.loads(text)
+
+
+def parse_for_types(text: str) -> Any:
+    """Like `parse`, with floats that remember their digits."""
+    return _parse_with_digits(text) if may_change_digits(text) else json.loads(text)
 
 
 def digits_of(number: object) -> str:

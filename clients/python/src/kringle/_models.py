@@ -9,7 +9,7 @@ import enum
 import functools
 from typing import Any
 
-from ._types import class_of, has_fields, parts_of
+from ._types import class_of, has_fields, is_model, is_union, options_of, parts_of
 
 _DIFFERING = (bytes, decimal.Decimal, enum.Enum, datetime.date, datetime.time, datetime.timedelta)
 _PORTABLE_MODULES = ("builtins", "collections.abc", "types", "typing", "uuid", "annotated_types", "pydantic.fields")
@@ -26,7 +26,7 @@ class Field:
 
 
 @functools.lru_cache(maxsize=1024)
-def portable_fields(model: Any) -> tuple[Field, ...]:
+def portable_fields(model: Any, enclosing: tuple[Any, ...] = ()) -> tuple[Field, ...]:
     """Leaves out each field for which the model has chosen a form, by a serializer, a validator or a setting."""
     if not model.__pydantic_complete__:
         model.model_rebuild()
@@ -37,7 +37,7 @@ def portable_fields(model: Any) -> tuple[Field, ...]:
         if not chosen & {name, "*"}
         and not field.exclude
         and isinstance(field.validation_alias or name, str)
-        and _differs([*parts_of(field.annotation), *field.metadata])
+        and _differs([*parts_of(field.annotation), *field.metadata], (*enclosing, model))
     )
 
 
@@ -55,13 +55,21 @@ def _fields_with_own_form(model: Any) -> set[str]:
     return {name for each in [*early, *declared.field_serializers.values()] for name in each.info.fields}
 
 
-def _differs(parts: list[Any]) -> bool:
-    others = [part for part in parts if not _is_differing(part)]
-    return len(others) < len(parts) and all(_module_of(part) in _PORTABLE_MODULES for part in others)
+def _differs(parts: list[Any], enclosing: tuple[Any, ...]) -> bool:
+    is_portable = all(
+        has_fields(each) or _is_differing(each) or _module_of(each) in _PORTABLE_MODULES for each in parts
+    )
+    return is_portable and any(_needs_conversion(each, enclosing) for each in parts)
+
+
+def _needs_conversion(of: Any, enclosing: tuple[Any, ...]) -> bool:
+    if is_union(of):
+        return len(options_of(of)) > 1 and any(map(has_fields, options_of(of)))
+    return (of in enclosing or bool(portable_fields(of, enclosing))) if is_model(of) else _is_differing(of)
 
 
 def _is_differing(of: Any) -> bool:
-    return isinstance(class_of(of), type) and (has_fields(of) or issubclass(class_of(of), _DIFFERING))
+    return isinstance(class_of(of), type) and issubclass(class_of(of), _DIFFERING)
 
 
 def _module_of(part: Any) -> str:

@@ -8,10 +8,12 @@ import dataclasses
 import datetime
 import decimal
 import enum
+import functools
+import json
 import typing
 import uuid
 from collections.abc import Callable
-from typing import Any, cast
+from typing import Any, TypeVar, cast
 
 import cattrs
 import cattrs.cols
@@ -21,7 +23,7 @@ from . import _json
 from ._json import TAG
 from ._models import portable_fields
 from ._times import read_duration, read_time
-from ._types import Text, class_of, has_fields, is_model, is_union, options_of
+from ._types import Text, class_of, has_fields, is_model, is_union, options_of, parts_of
 
 Hook = Callable[[Any, Any], Any]
 
@@ -32,9 +34,15 @@ _OBJECTS = (dict, collections.abc.Mapping, collections.abc.MutableMapping)
 
 def read(text: str, to: Any) -> Any:
     """Returns the value of some JSON. Raises ValueError, with the path of each field that does not fit."""
-    if to is Any:
-        return _json.parse(text)
-    return _structure(_json.parse_for_types(text), to)
+    return _json.parse(text) if to is Any else _structure(_parser_for(to)(text), to)
+
+
+@functools.lru_cache(maxsize=1024)
+def _parser_for(to: Any) -> Callable[[str], Any]:
+    """Checking the digits of each number takes longer than parsing it, and a float does not need them."""
+    keeps_digits = (decimal.Decimal, Any, object, dict, list, tuple, set, frozenset)
+    is_needed = any(each in keeps_digits or is_model(each) or isinstance(each, TypeVar) for each in parts_of(to))
+    return _json.parse_for_types if is_needed else json.loads
 
 
 def _structure(data: Any, to: Any) -> Any:
@@ -59,10 +67,12 @@ def _require(data: Any, to: Any, *kinds: type) -> Any:
 
 
 def _scalar(kinds: tuple[type, ...], convert: Hook = lambda data, to: to(data)) -> Hook:
-    return lambda data, to: convert(_require(data, to, *kinds), to)
+    return lambda data, to: data if type(data) is to else convert(_require(data, to, *kinds), to)
 
 
 def _integer(data: Any, to: Any) -> Any:
+    if type(data) is to:
+        return data
     if isinstance(data, float) and data.is_integer():
         return to(decimal.Decimal(_json.digits_of(data)))
     return to(_require(data, to, int))
@@ -177,7 +187,7 @@ for _enumeration in (enum.Enum, enum.IntEnum, enum.IntFlag):
 _converter.register_structure_hook_factory(lambda to: class_of(to) in _ARRAYS, _array)
 _converter.register_structure_hook_factory(lambda to: class_of(to) in _OBJECTS, _object)
 _converter.register_structure_hook_factory(lambda to: dataclasses.is_dataclass(class_of(to)), _dataclass)
-_converter.register_structure_hook_func(lambda to: to is object or isinstance(to, typing.TypeVar), lambda data, _: data)
+_converter.register_structure_hook_func(lambda to: to is object or isinstance(to, TypeVar), lambda data, _: data)
 _converter.register_structure_hook_func(lambda to: class_of(to) is typing.Literal, _literal)
 _converter.register_structure_hook_func(is_model, _model)
 _converter.register_structure_hook_func(is_union, _union)

@@ -36,7 +36,7 @@ def is_model(of: Any) -> bool:
 
 def has_fields(of: Any) -> bool:
     """Returns whether a type is a dataclass or a Pydantic model."""
-    return dataclasses.is_dataclass(class_of(of)) or is_model(of)
+    return isinstance(class_of(of), type) and (dataclasses.is_dataclass(class_of(of)) or is_model(of))
 
 
 def options_of(union: Any) -> list[Any]:
@@ -55,6 +55,9 @@ def parts_of(of: Any, seen: set[object] | None = None) -> Iterator[Any]:
     parts = [] if origin is typing.Literal else list(typing.get_args(of))
     if hasattr(of, "__supertype__"):
         parts.append(of.__supertype__)
+    if hasattr(origin, "__value__") and origin not in seen:  # An alias from the statement "type".
+        seen.add(origin)
+        parts.append(origin.__value__)
     if isinstance(origin, type) and (dataclasses.is_dataclass(origin) or typing.is_typeddict(origin)):
         parts += [] if origin in seen else hints_of(origin).values()
         seen.add(origin)

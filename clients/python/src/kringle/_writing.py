@@ -24,13 +24,14 @@ from ._types import class_of, has_fields, is_model, is_union, options_of, parts_
 class Writer:
     """Writes a value by its own class. The declared type decides only about type tags and keys."""
 
-    def __init__(self, of: Any) -> None:
+    def __init__(self, of: Any, *, is_in_model: bool = False) -> None:
+        self._is_in_model = is_in_model
         parts = list(parts_of(of))
         unions = [options_of(part) for part in parts if is_union(part)]
         keys = [typing.get_args(part)[:1] for part in parts if _is_mapping(class_of(part))]
         self._tagged = {class_of(option) for options in unions if len(options) > 1 for option in options}
         self._has_other_keys = not set(keys) <= {(), (str,), (int,)}
-        self._classes = [class_of(part) for part in parts if isinstance(class_of(part), type) and has_fields(part)]
+        self._classes = [class_of(part) for part in parts if has_fields(part)]
         self._encoder = _json.encoder(lambda value: self._with_text_keys(self._plain(value)))
 
     def write(self, value: Any) -> str:
@@ -58,7 +59,7 @@ class Writer:
         if isinstance(value, (decimal.Decimal, Verbatim)):
             return _json.placeholder(value)
         if has_fields(type(value)):
-            fields = _fields_of_model(value) if is_model(value) else _fields_of(value)
+            fields = self._fields_of_model(value) if is_model(value) else _fields_of(value)
             return {TAG: type(value).__name__} | fields if type(value) in self._tagged else fields
         if isinstance(value, enum.Enum):
             return value.value if isinstance(value.value, str) or isinstance(value, enum.Flag) else value.name
@@ -75,6 +76,24 @@ class Writer:
             return [Verbatim(text) for text in sorted(map(self.write, value))]
         raise TypeError(f"JSON has no form for a {type(value).__name__}")
 
+    def _fields_of_model(self, model: Any) -> Any:
+        own = portable_fields(class_of(type(model)))
+        dump = model.model_dump(mode="json", by_alias=True, round_trip=True, exclude={field.name for field in own})
+        for field in own:
+            dump[field.written_as] = Verbatim(
+                writer_for(field.type, is_in_model=True).write(getattr(model, field.name))
+            )
+        # A secret, an alias for only one direction, or a subclass in a field would silently store something else.
+        if not self._is_in_model and _state_of(read(_json.write(dump), type(model))) != _state_of(model):
+            raise ValueError(
+                f"this {type(model).__name__} would read back differently; check its secrets, aliases and subclasses"
+            )
+        return dump
+
+
+def _state_of(model: Any) -> Any:
+    return model.model_dump(serialize_as_any=True)
+
 
 writer_for = functools.lru_cache(maxsize=1024)(Writer)
 
@@ -85,21 +104,3 @@ def _is_mapping(of: Any) -> bool:
 
 def _fields_of(value: Any) -> dict[str, Any]:
     return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
-
-
-def _fields_of_model(model: Any) -> Any:
-    own = portable_fields(class_of(type(model)))
-    dump = model.model_dump(mode="json", by_alias=True, round_trip=True, exclude={field.name for field in own})
-    for field in own:
-        dump[field.written_as] = Verbatim(writer_for(field.type).write(getattr(model, field.name)))
-    # A secret, an alias for only one direction, or a subclass in a field would silently store something else.
-    copy = read(_json.write(dump), type(model))
-    if _state_of(copy) != _state_of(model):
-        raise ValueError(
-            f"this {type(model).__name__} would read back differently; check its secrets, aliases and subclasses"
-        )
-    return dump
-
-
-def _state_of(model: Any) -> Any:
-    return model.model_dump(serialize_as_any=True)
