@@ -23,8 +23,9 @@ import tools.jackson.databind.ObjectMapper;
  *
  * <p>Annotations and settings mean what they mean in Jackson 3. Leave {@code
  * FAIL_ON_UNKNOWN_PROPERTIES} disabled, so that nodes with different versions of a class can work
- * together. If the mapper writes JSON, a node adds one thing to a copy of it: a sealed interface of
- * records gets a type id, without which it could not be read.
+ * together. A node adds two things to a copy of the mapper: a sealed interface of records gets a
+ * type id, without which it could not be read, and a class with the databind annotations of Jackson
+ * 2 is refused.
  */
 public final class JacksonCodec implements KringleCodec {
   private final ObjectMapper mapper;

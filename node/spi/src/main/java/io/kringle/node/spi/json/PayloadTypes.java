@@ -60,7 +60,11 @@ public record PayloadTypes(Optional<KringleCodec> codec) {
       return new CodecPayload<>(CodecPayload.BYTES, type);
     }
     if (codec.isPresent() && !isJson()) {
-      return new CodecPayload<>(codec.get(), type);
+      return new CodecPayload<>(
+          codec.get() instanceof JacksonCodec binary
+              ? JacksonCodec.of(JsonFormat.of(binary.mapper()).mapper)
+              : codec.get(),
+          type);
     }
     JsonFormat format =
         codec

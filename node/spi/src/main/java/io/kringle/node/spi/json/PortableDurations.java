@@ -26,6 +26,10 @@ final class PortableDurations extends DurationSerializer {
   @Override
   public void serialize(Duration duration, JsonGenerator json, SerializationContext context) {
     String text = duration.toString();
-    json.writeString(duration.isNegative() ? "-" + text.replace("-", "") : text);
+    // Java parses the amount before it applies the sign, and the lowest duration has no opposite.
+    json.writeString(
+        duration.isNegative() && duration.getSeconds() != Long.MIN_VALUE
+            ? "-" + text.replace("-", "")
+            : text);
   }
 }
