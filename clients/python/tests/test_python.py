@@ -206,7 +206,7 @@ async def test_stores_no_value_that_its_type_cannot_read(ring: kringle.Client, n
         cents: int
 
     accounts = ring.map(name, Account)
-    with pytest.raises(kringle.CodecError, match=r"is not a int; correct the value or its annotations$"):
+    with pytest.raises(kringle.CodecError, match=r"is not a int @ \$\.cents; correct the value or its annotations$"):
         await accounts.put("ann", Account(100 / 2))  # type: ignore[arg-type]
     assert await accounts.get("ann") is None
 

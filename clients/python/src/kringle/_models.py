@@ -11,7 +11,7 @@ from typing import Any
 
 from ._types import class_of, has_fields, is_model, is_union, options_of, parts_of
 
-_DIFFERING = (bytes, decimal.Decimal, enum.Enum, datetime.date, datetime.time, datetime.timedelta)
+_DIFFERING = (bytes, set, frozenset, decimal.Decimal, enum.Enum, datetime.date, datetime.time, datetime.timedelta)
 _PORTABLE_MODULES = ("builtins", "collections.abc", "types", "typing", "uuid", "annotated_types", "pydantic.fields")
 
 

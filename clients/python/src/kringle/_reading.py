@@ -70,14 +70,6 @@ def _scalar(kinds: tuple[type, ...], convert: Hook = lambda data, to: to(data)) 
     return lambda data, to: data if type(data) is to else convert(_require(data, to, *kinds), to)
 
 
-def _integer(data: Any, to: Any) -> Any:
-    if type(data) is to:
-        return data
-    if isinstance(data, float) and data.is_integer():
-        return to(decimal.Decimal(_json.digits_of(data)))
-    return to(_require(data, to, int))
-
-
 def _constant(data: Any, to: Any) -> Any:
     """Also reads the value of a constant that is written by name, because version 0.6 has stored that."""
     if isinstance(data, str) and data in to.__members__ and not isinstance(to[data].value, str):
@@ -171,7 +163,7 @@ def _key(text: str, to: Any) -> Any:
 _converter.register_structure_hook(str, _scalar((str,)))
 _converter.register_structure_hook(Text, _scalar((str,)))
 _converter.register_structure_hook(bool, _scalar((bool,)))
-_converter.register_structure_hook(int, _integer)
+_converter.register_structure_hook(int, _scalar((int,)))
 _converter.register_structure_hook(float, _scalar((int, float, decimal.Decimal)))
 _converter.register_structure_hook(type(None), _scalar((type(None),), lambda *_: None))
 _converter.register_structure_hook(uuid.UUID, _scalar((str,)))
