@@ -127,7 +127,7 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-actuator</artifactId>
+      <artifactId>spring-boot-session</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

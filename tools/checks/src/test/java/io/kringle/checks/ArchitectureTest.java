@@ -310,7 +310,7 @@ final class ArchitectureTest {
 
   /**
    * The time of day can jump, so only schedules, backups and the application's clock may read it,
-   * and code that records a time for people.
+   * the recoveries of a restored ring, and code that records a time for people.
    */
   @Test
   void onlySchedulingAndBackupCodeReadsWallClock() {
@@ -322,7 +322,7 @@ final class ArchitectureTest {
             "io.kringle.tasks.protocol.partition.(PartitionState|ScheduleRunner)([$].*)?")
         .and()
         .haveNameNotMatching(
-            ".*[.](BackupClock|SlowLog|LedgerLeader|GroupDispatcher|AnycastOffers[$]Round)")
+            ".*[.](BackupClock|Recoveries|EmptyDeclaration|SlowLog|LedgerLeader|GroupDispatcher|AnycastOffers[$]Round)")
         .and()
         .haveNameNotMatching("io.kringle.testing.SimulatedPlatform[$]VirtualClock")
         .should()

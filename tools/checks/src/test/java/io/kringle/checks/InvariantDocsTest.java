@@ -31,6 +31,9 @@ final class InvariantDocsTest {
   /** Library classes, HTTP headers and terms of other systems that a document may name. */
   private static final Set<String> FOREIGN =
       Set.of(
+          "Temporal",
+          "IntEnum",
+          "Flag",
           "MapLoader",
           "EntryProcessor",
           "EntryListener",

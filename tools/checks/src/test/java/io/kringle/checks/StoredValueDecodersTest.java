@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class StoredValueDecodersTest {
   private static final Pattern DECODES =
       Pattern.compile(
-          "tools.jackson.databind.Object(Mapper|Reader)[.](readValue|treeToValue).*"
+          "tools.jackson.databind.(Object|json.Json)(Mapper|Reader)[.](readValue|treeToValue).*"
               + "|java.io.ObjectInputStream[.]read(Object|Unshared).*"
               + "|io.kringle.KringleCodec[.]decode.*");
 

@@ -88,7 +88,10 @@ final class NumberConversions extends SimpleModule {
     return format.getShape().isNumeric() || format.getShape() == Shape.ARRAY;
   }
 
-  /** Reads {@code 3.0}, as Python writes a whole float. The mapper refuses all other decimals. */
+  /**
+   * Reads {@code 3.0}, as other languages write a whole double. The mapper refuses all other
+   * decimals.
+   */
   private static final class WholeNumber extends DelegatingDeserializer {
     WholeNumber(ValueDeserializer<?> integer) {
       super(integer);
