@@ -123,17 +123,6 @@ final class CachingTest {
   }
 
   @Test
-  void theApplicationsMapperIsUsed() {
-    Item item = new Item("bun", Instant.EPOCH);
-    cache("items").put("mapped", item);
-
-    assertThat(new String(raw("items").get("\"mapped\"").await().orElseThrow(), UTF_8))
-        .contains("item_name");
-    node.store().map("items", Item.class).put("mapped", item).await();
-    assertThat(node.store().get("items/mapped").await().text().orElseThrow()).contains("item_name");
-  }
-
-  @Test
   void entriesExpireAfterTheTimeToLiveOfTheirCache() {
     cache("items").put("lasting", 1);
     cache("other").put("brief", 1);
@@ -235,7 +224,7 @@ final class CachingTest {
 
   @Test
   void onlyTheDeclaredTypeOfAMethodIsRead() {
-    String item = "[\"" + Item.class.getName() + "\",{\"item_name\":\"stored\"}]";
+    String item = "[\"" + Item.class.getName() + "\",{\"itemName\":\"stored\"}]";
     String login = "[\"" + Login.class.getName() + "\",{\"user\":\"ada\"}]";
     raw("typed").put("\"declared\"", item.getBytes(UTF_8)).await();
     raw("typed").put("\"other\"", login.getBytes(UTF_8)).await();

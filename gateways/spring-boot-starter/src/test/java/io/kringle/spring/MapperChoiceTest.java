@@ -44,7 +44,9 @@ final class MapperChoiceTest {
   void usesTheChosenNamesAndKeepsTheZoneOfATime(String choice, String name) {
     Meeting meeting =
         new Meeting(ZonedDateTime.parse("2026-03-01T08:00:00.000000001+09:00[Asia/Tokyo]"));
-    try (var context = Applications.of(SnakeCase.class).run("--kringle.mapper=" + choice)) {
+    try (var context =
+        Applications.of(SnakeCase.class)
+            .run("--kringle.mapper=" + choice, "--kringle.cache.prefix=application:")) {
       Kringle node = context.getBean(Kringle.class);
       Cache cache = context.getBean(CacheManager.class).getCache("meetings");
 
@@ -53,6 +55,14 @@ final class MapperChoiceTest {
 
       assertThat(node.store().map("meetings", Meeting.class).get("first").await())
           .contains(meeting);
+      assertThat(
+              node.caches()
+                  .cache("application:meetings", byte[].class)
+                  .get("\"first\"")
+                  .await()
+                  .orElseThrow())
+          .asString()
+          .contains(name);
       assertThat(cache.get("first", Meeting.class)).isEqualTo(meeting);
       assertThat(node.store().map("meetings", byte[].class).get("first").await().orElseThrow())
           .asString()

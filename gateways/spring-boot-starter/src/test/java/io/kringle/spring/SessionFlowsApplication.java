@@ -26,6 +26,7 @@ import org.hibernate.validator.constraints.ISBN;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.security.autoconfigure.SecurityAutoConfiguration;
 import org.springframework.boot.security.autoconfigure.web.servlet.SecurityFilterAutoConfiguration;
+import org.springframework.boot.security.autoconfigure.web.servlet.ServletWebSecurityAutoConfiguration;
 import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
 import org.springframework.boot.validation.autoconfigure.ValidationAutoConfiguration;
 import org.springframework.boot.webmvc.autoconfigure.DispatcherServletAutoConfiguration;
@@ -63,6 +64,7 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
   ErrorMvcAutoConfiguration.class,
   ValidationAutoConfiguration.class,
   SecurityAutoConfiguration.class,
+  ServletWebSecurityAutoConfiguration.class,
   SecurityFilterAutoConfiguration.class
 })
 @Import({SessionFlowsApplication.Pages.class, SessionFlowsApplication.Wizard.class})
