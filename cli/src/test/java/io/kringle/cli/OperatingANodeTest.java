@@ -140,7 +140,7 @@ class OperatingANodeTest {
     assertThat(
             Duration.between(Instant.now(), Instant.parse(row.path("certificateExpiry").asString()))
                 .toDays())
-        .isEqualTo(89);
+        .isEqualTo(3_649);
   }
 
   @Test

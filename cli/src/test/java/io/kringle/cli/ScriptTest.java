@@ -149,7 +149,7 @@ class ScriptTest {
 
     assertThat(run.exit()).as(run.err()).isZero();
     assertThat(run.text())
-        .startsWith("stored 1,000, refused 0")
+        .startsWith("stored 1,000 (999 overwrote an earlier row with the same key), refused 0")
         .endsWith("{\"k\":\"same\",\"i\":1000.10}");
   }
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "load",
     description = {
-      "Store every row of a file: JSON Lines, a JSON array, or CSV with a header line.",
+      "Store every row of a file: JSON Lines, a JSON array or CSV.",
       "Without --key, the file must be the output of 'scan --json'. Each record is"
           + " stored with its exported value, content type and remaining time to live.",
       "With --key, each row is stored as JSON, with its key field as the key; JSON rows are stored "
