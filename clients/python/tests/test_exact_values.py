@@ -5,8 +5,9 @@ import datetime
 import enum
 import pathlib
 import uuid
+import zoneinfo
 from decimal import Decimal
-from typing import Annotated, Any, Generic, Literal, NewType, TypedDict, TypeVar
+from typing import Annotated, Any, Generic, Literal, NamedTuple, NewType, TypedDict, TypeVar
 
 import pydantic
 import pytest
@@ -128,6 +129,7 @@ def test_values_have_the_form_of_java_and_read_back(of: Any, value: object, json
         (int, "2.9"),
         (int, '"2"'),
         (float, "true"),
+        (float, "1e400"),
         (bool, "1"),
         (Decimal, '"a"'),
         (Status, '"LOST"'),
@@ -206,6 +208,93 @@ def test_a_change_leaves_the_digits_of_other_fields(of: Any) -> None:
 def test_a_change_of_a_set_does_not_depend_on_the_stored_order() -> None:
     codec = Codec[dict[str, set[str]]](dict[str, set[str]])
     assert codec.encode_typed({"tags": {"b"}}, b'{"tags":["b","a"]}')[0] == b'{"tags":["b"]}'
+
+
+class Pair(NamedTuple):
+    """A tuple with typed fields."""
+
+    amount: Decimal
+    status: Status
+
+
+class Access(enum.Flag):
+    """Is written as a number."""
+
+    READ = 1
+    WRITE = 2
+
+
+class First(pydantic.BaseModel):
+    """A model."""
+
+    n: int
+
+
+class Second(pydantic.BaseModel):
+    """Another model with the same fields."""
+
+    n: int
+
+
+def holders(of: Any) -> list[Any]:
+    return [dataclasses.make_dataclass("Holder", [("value", of)]), pydantic.create_model("Holder", value=(of, ...))]
+
+
+@pytest.mark.parametrize(
+    ("of", "value", "json"),
+    [
+        (Pair, Pair(Decimal("12345678901234567890.12"), Status.NEW), '[12345678901234567890.12,"NEW"]'),
+        (dict[Access, int], {Access.READ | Access.WRITE: 1}, '{"3":1}'),
+        (Literal[Status.NEW], Status.NEW, '"NEW"'),
+        (dict[str, Any], {"a": Decimal("0.12345678901234567890123")}, '{"a":0.12345678901234567890123}'),
+    ],
+)
+def test_dataclasses_and_models_write_a_field_alike(of: Any, value: object, json: str) -> None:
+    for holder in holders(of):
+        codec = Codec[Any](holder)
+        assert codec.encode(holder(value=value)).decode() == f'{{"value":{json}}}'
+        assert codec.decode(codec.encode(holder(value=value))).value == value
+
+
+@pytest.mark.parametrize(
+    ("of", "value"),
+    [
+        (str | bytes, b"ab"),
+        (Status | str, Status.NEW),
+        (float | Decimal, Decimal("0.10")),
+        (list[First] | list[Second], [Second(n=1)]),
+        (dict[int | str, int], {1: 1}),
+        (dict[str | None, int], {None: 1}),
+        (dict, {1: "a", "1": "b"}),
+    ],
+)
+def test_a_value_that_would_read_back_as_another_is_refused(of: Any, value: object) -> None:
+    for holder in holders(of):
+        with pytest.raises(CodecError):
+            Codec[object](holder).encode(holder(value=value))
+
+
+def test_a_time_in_the_repeated_hour_is_accepted() -> None:
+    time = datetime.datetime(2026, 10, 25, 2, 30, fold=1, tzinfo=zoneinfo.ZoneInfo("Europe/Berlin"))
+    for holder in holders(datetime.datetime | int):
+        assert Codec[object](holder).encode(holder(value=time)) == b'{"value":"2026-10-25T02:30:00+01:00"}'
+
+
+def test_a_change_drops_the_old_name_of_a_field() -> None:
+    class User(pydantic.BaseModel):
+        name: str = pydantic.Field(validation_alias=pydantic.AliasChoices("old", "name"))
+
+    changed = Codec[User](User).encode_typed(User(name="b"), b'{"old":"a","age":7}')[0]
+    assert changed == b'{"age":7,"name":"b"}'
+
+
+def test_a_change_keeps_the_spelling_of_keys() -> None:
+    codec = Codec[dict[datetime.datetime, First]](dict[datetime.datetime, First])
+    stored = b'{"2026-01-02T03:04:05.123456789Z":{"u":2,"n":1}}'
+    changed = {key: First(n=9) for key in codec.decode(stored)}
+    assert codec.encode_typed(changed, stored)[0] == stored.replace(b":1}", b":9}")
+    with pytest.raises(CodecError, match="keys are equal"):
+        codec.decode(b'{"2026-01-02T03:04:05.000000001Z":{"n":1},"2026-01-02T03:04:05.000000002Z":{"n":2}}')
 
 
 def test_a_duration_may_be_a_timedelta() -> None:

@@ -32,6 +32,7 @@ export function stringify(value: unknown): string {
     const original: unknown = this[key];
     if (each === null && original instanceof Date) throw new TypeError("JSON has no form for an invalid Date");
     if (each === null) return each;
+    if (each instanceof Number) throw new TypeError("a copy by structuredClone has rounded a Decimal; copy with ...");
     if (original instanceof Uint8Array) return Buffer.from(original).toString("base64");
     if (each instanceof Error || each instanceof RegExp || Symbol.toStringTag in each) {
       throw new TypeError(`JSON has no form for a ${each.constructor?.name}`);

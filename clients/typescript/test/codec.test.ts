@@ -15,6 +15,7 @@ test("a number that no double holds reads as a Decimal", () => {
   assert.deepEqual(decode(json, data), [new Decimal("1234567890.123456789"), new Decimal("1e400"), 0.1, 2.5]);
   assert.equal(String(encode(json, { fee: new Decimal("2.50") })), '{"fee":2.50}');
   assert.throws(() => new Decimal("2,50"), TypeError);
+  assert.throws(() => encode(json, structuredClone(decode(json, data))), /structuredClone/);
 });
 
 test("a change leaves the digits of other fields", () => {

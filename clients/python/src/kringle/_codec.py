@@ -6,7 +6,8 @@ import base64
 from typing import Any, Generic, TypeVar, cast
 
 from . import _json
-from ._merge import lost_fields, merge
+from ._differences import require_same
+from ._merge import merge
 from ._reading import read
 from ._types import Text, is_model
 from ._writing import writer_for
@@ -37,22 +38,18 @@ class Codec(Generic[T]):
             else:
                 data, media_type = self._write(value, replacing).encode(), "application/json"
         except (TypeError, ValueError, RecursionError) as failure:
-            raise CodecError(
-                f"cannot encode a {type(value).__name__}: {failure}; "
-                "pass JSON data, a dataclass, a Pydantic model or bytes"
-            ) from failure
+            raise CodecError(f"cannot encode a {type(value).__name__}: {failure}") from failure
         # A model has been read back already.
-        if self._type is not Any and not (type(value) is self._type and is_model(value)):
+        if self._type is not Any and not (type(value) is self._type and is_model(self._type)):
             self._require_readable(data)
         return data, media_type
 
     def _write(self, value: T, replacing: bytes | None) -> str:
         writer = writer_for(self._type)
         text = writer.write(value)
-        if writer.may_meet_subclass():
-            copy = writer.write(read(text, self._type))
-            if lost := lost_fields(_json.parse(text), _json.parse(copy)):
-                raise TypeError(f"the declared type would lose {', '.join(sorted(lost))}; name the subclass in a union")
+        _json.require_distinct_keys(text)
+        if writer.may_read_back_differently():
+            require_same(value, read(text, self._type))
         if replacing is None or (self._type is Any and not _json.may_change_digits(replacing.decode())):
             return text
         return merge(text, replacing.decode(), lambda each: writer.write(read(each, self._type)))

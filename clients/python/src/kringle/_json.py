@@ -18,6 +18,7 @@ _MARKED = re.compile(f'"{_MARK}([0-9a-f]*)"')
 
 # Ends with a zero, would get an exponent, or may have more digits than a float. A first character makes a search fast.
 _UNUSUAL_FRACTION = re.compile(r"\.(?:\d+0(?!\d)|0{4}|\d{8}|(?<=\d{8}\.))")
+_CONVERTED_KEY = re.compile(r'"(?:-?\d[\d.e+-]*|true|false|null)":')
 _EXPONENT = re.compile(r"[eE](?<=\d.)[-+]?\d+\s*(?:[,\]}]|$)")
 
 
@@ -69,6 +70,17 @@ def parse(text: str) -> Any:
 def parse_for_types(text: str) -> Any:
     """Like `parse`, with floats that remember their digits."""
     return _parse_with_digits(text) if may_change_digits(text) else json.loads(text)
+
+
+def require_distinct_keys(text: str) -> None:
+    """Raises ValueError if a dict had keys such as ``1`` and ``"1"``, of which a reader would keep one."""
+    if _CONVERTED_KEY.search(text):
+        json.loads(text, object_pairs_hook=_check_pairs)
+
+
+def _check_pairs(pairs: list[tuple[str, Any]]) -> None:
+    if len(dict(pairs)) < len(pairs):
+        raise ValueError("two of its keys have the same text")
 
 
 def digits_of(number: object) -> str:

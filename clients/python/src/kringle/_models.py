@@ -9,7 +9,7 @@ import enum
 import functools
 from typing import Any
 
-from ._types import class_of, has_fields, is_model, is_union, options_of, parts_of
+from ._types import class_of, has_fields, has_hints, is_model, is_union, is_untyped, options_of, parts_of
 
 _DIFFERING = (bytes, set, frozenset, decimal.Decimal, enum.Enum, datetime.date, datetime.time, datetime.timedelta)
 _PORTABLE_MODULES = ("builtins", "collections.abc", "types", "typing", "uuid", "annotated_types", "pydantic.fields")
@@ -57,19 +57,20 @@ def _fields_with_own_form(model: Any) -> set[str]:
 
 def _differs(parts: list[Any], enclosing: tuple[Any, ...]) -> bool:
     is_portable = all(
-        has_fields(each) or _is_differing(each) or _module_of(each) in _PORTABLE_MODULES for each in parts
+        has_hints(each) or is_model(each) or _is_differing(each) or _module_of(each) in _PORTABLE_MODULES
+        for each in parts
     )
     return is_portable and any(_needs_conversion(each, enclosing) for each in parts)
 
 
 def _needs_conversion(of: Any, enclosing: tuple[Any, ...]) -> bool:
     if is_union(of):
-        return len(options_of(of)) > 1 and any(map(has_fields, options_of(of)))
+        return len(options_of(of)) > 1 and any(map(has_fields, parts_of(of)))
     return (of in enclosing or bool(portable_fields(of, enclosing))) if is_model(of) else _is_differing(of)
 
 
 def _is_differing(of: Any) -> bool:
-    return isinstance(class_of(of), type) and issubclass(class_of(of), _DIFFERING)
+    return is_untyped(of) or (isinstance(class_of(of), type) and issubclass(class_of(of), _DIFFERING))
 
 
 def _module_of(part: Any) -> str:

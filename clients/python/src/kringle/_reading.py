@@ -10,6 +10,7 @@ import decimal
 import enum
 import functools
 import json
+import math
 import typing
 import uuid
 from collections.abc import Callable
@@ -23,7 +24,7 @@ from . import _json
 from ._json import TAG
 from ._models import portable_fields
 from ._times import read_duration, read_time
-from ._types import Text, class_of, has_fields, is_model, is_union, options_of, parts_of
+from ._types import Text, class_of, has_fields, is_model, is_union, is_untyped, options_of, parts_of
 
 Hook = Callable[[Any, Any], Any]
 
@@ -40,8 +41,9 @@ def read(text: str, to: Any) -> Any:
 @functools.lru_cache(maxsize=1024)
 def _parser_for(to: Any) -> Callable[[str], Any]:
     """Checking the digits of each number takes longer than parsing it, and a float does not need them."""
-    keeps_digits = (decimal.Decimal, Any, object, dict, list, tuple, set, frozenset)
-    is_needed = any(each in keeps_digits or is_model(each) or isinstance(each, TypeVar) for each in parts_of(to))
+    is_needed = any(each is decimal.Decimal or is_untyped(each) or is_model(each) for each in parts_of(to)) or any(
+        isinstance(each, TypeVar) for each in parts_of(to)
+    )
     return _json.parse_for_types if is_needed else json.loads
 
 
@@ -68,6 +70,13 @@ def _require(data: Any, to: Any, *kinds: type) -> Any:
 
 def _scalar(kinds: tuple[type, ...], convert: Hook = lambda data, to: to(data)) -> Hook:
     return lambda data, to: data if type(data) is to else convert(_require(data, to, *kinds), to)
+
+
+def _float(data: Any, to: Any) -> Any:
+    number = data if type(data) is to else to(_require(data, to, int, float, decimal.Decimal))
+    if not math.isfinite(number):
+        raise ValueError("the number is too large for a float")
+    return number
 
 
 def _constant(data: Any, to: Any) -> Any:
@@ -151,20 +160,27 @@ def _array(to: Any) -> Hook:
 def _object(to: Any) -> Hook:
     keys, _ = typing.get_args(to) or (Any, Any)
     hook = cattrs.gen.make_mapping_structure_fn(to, _converter)
-    return _guarded(dict, lambda data, _: hook({_key(key, keys): each for key, each in data.items()}, to))
+
+    def build(data: dict[str, Any], _: Any) -> Any:
+        built = hook({_key(key, keys): each for key, each in data.items()}, to)
+        if len(built) < len(data):
+            raise ValueError("two of its keys are equal in Python")
+        return built
+
+    return _guarded(dict, build)
 
 
 def _key(text: str, to: Any) -> Any:
     """Returns a key as the JSON value that it stands for."""
     to = getattr(to, "__supertype__", to)
-    return _json.parse_for_types(text) if isinstance(to, type) and issubclass(to, (int, float)) else text
+    return _json.parse_for_types(text) if isinstance(to, type) and issubclass(to, (int, float, enum.Flag)) else text
 
 
 _converter.register_structure_hook(str, _scalar((str,)))
 _converter.register_structure_hook(Text, _scalar((str,)))
 _converter.register_structure_hook(bool, _scalar((bool,)))
 _converter.register_structure_hook(int, _scalar((int,)))
-_converter.register_structure_hook(float, _scalar((int, float, decimal.Decimal)))
+_converter.register_structure_hook(float, _float)
 _converter.register_structure_hook(type(None), _scalar((type(None),), lambda *_: None))
 _converter.register_structure_hook(uuid.UUID, _scalar((str,)))
 _converter.register_structure_hook(bytes, _scalar((str,), lambda text, _: base64.b64decode(text, "-_", validate=True)))

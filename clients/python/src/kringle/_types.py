@@ -31,12 +31,25 @@ def is_union(of: Any) -> bool:
 
 def is_model(of: Any) -> bool:
     """Returns whether a type is a Pydantic model, without importing Pydantic."""
-    return hasattr(of, "model_validate_json")
+    return isinstance(of, type) and hasattr(of, "model_validate_json")
 
 
 def has_fields(of: Any) -> bool:
     """Returns whether a type is a dataclass or a Pydantic model."""
     return isinstance(class_of(of), type) and (dataclasses.is_dataclass(class_of(of)) or is_model(of))
+
+
+def has_hints(of: Any) -> bool:
+    """Returns whether a type is a dataclass, a TypedDict or a NamedTuple."""
+    origin = class_of(of)
+    return isinstance(origin, type) and (
+        dataclasses.is_dataclass(origin) or typing.is_typeddict(origin) or hasattr(origin, "_field_defaults")
+    )
+
+
+def is_untyped(of: Any) -> bool:
+    """Returns whether a type says nothing about its content."""
+    return of in (Any, object, dict, list, tuple, set, frozenset)
 
 
 def options_of(union: Any) -> list[Any]:
@@ -52,14 +65,15 @@ def parts_of(of: Any, seen: set[object] | None = None) -> Iterator[Any]:
     yield of
     seen = set() if seen is None else seen
     origin = class_of(of)
-    parts = [] if origin is typing.Literal else list(typing.get_args(of))
+    parts = [type(each) if origin is typing.Literal else each for each in typing.get_args(of)]
     if hasattr(of, "__supertype__"):
         parts.append(of.__supertype__)
     if hasattr(origin, "__value__") and origin not in seen:  # An alias from the statement "type".
         seen.add(origin)
         parts.append(origin.__value__)
-    if isinstance(origin, type) and (dataclasses.is_dataclass(origin) or typing.is_typeddict(origin)):
-        parts += [] if origin in seen else hints_of(origin).values()
+    if has_hints(origin) and origin not in seen:
         seen.add(origin)
+        parts += hints_of(origin).values()
+        parts += [each for base in getattr(origin, "__orig_bases__", ()) for each in typing.get_args(base)]
     for part in parts:
         yield from parts_of(part, seen)

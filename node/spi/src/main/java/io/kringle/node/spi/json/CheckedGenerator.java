@@ -3,6 +3,7 @@ package io.kringle.node.spi.json;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonToken;
@@ -27,8 +28,7 @@ final class CheckedGenerator extends JsonGeneratorDelegate {
   private final @Nullable Origins origins;
   private boolean startsWrapper;
 
-  /** The latest value that has a type id. */
-  private @Nullable Object typed;
+  private boolean startsTypedObject;
 
   CheckedGenerator(
       JsonFormat format,
@@ -81,12 +81,28 @@ final class CheckedGenerator extends JsonGeneratorDelegate {
 
   @Override
   public JsonGenerator writeStartObject(@Nullable Object value) {
-    if (value != null && value != typed) {
+    if (value instanceof Map<?, ?> map) {
+      requireDistinctKeys(map);
+    } else if (value != null && !startsTypedObject) {
       format.subclasses.check(value.getClass(), this, type);
     }
     delegate.writeStartObject(value);
     note(value == null ? null : value.getClass());
     return this;
+  }
+
+  /** Keys of different classes, such as 1 and "1", can have the same text. */
+  private void requireDistinctKeys(Map<?, ?> map) {
+    Class<?> common = null;
+    for (Object key : map.keySet()) {
+      if (key != null && common != null && key.getClass() != common) {
+        if (map.keySet().stream().map(String::valueOf).distinct().count() < map.size()) {
+          throw new StreamWriteException(this, "two keys of a map have the same text");
+        }
+        return;
+      }
+      common = key == null ? common : key.getClass();
+    }
   }
 
   @Override
@@ -100,11 +116,13 @@ final class CheckedGenerator extends JsonGeneratorDelegate {
     if (id.forValue != null) {
       format.checkSubtype(id.forValue.getClass());
     }
-    typed = id.forValue;
+    startsTypedObject = true;
     startsWrapper =
         id.include == WritableTypeId.Inclusion.WRAPPER_ARRAY
             || (id.valueShape != JsonToken.START_OBJECT && id.include.requiresObjectContext());
-    return super.writeTypePrefix(id);
+    WritableTypeId written = super.writeTypePrefix(id);
+    startsTypedObject = false;
+    return written;
   }
 
   @Override

@@ -82,7 +82,7 @@ public final class DefaultMapper {
     return asJackson2(mapper)
         .addModules(
             new PreciseTimestamps(), new ExactDecimals(), new NumberConversions(), orderedSets())
-        .addModule(new SimpleModule("kringle-durations").addSerializer(new PortableDurations()))
+        .addModule(PortableDurations.module())
         .defaultDateFormat(new StdDateFormat())
         .changeDefaultPropertyInclusion(_ -> JsonInclude.Value.empty())
         .disable(SerializationFeature.INDENT_OUTPUT)

@@ -93,6 +93,9 @@ final class NumberConversions extends SimpleModule {
    * decimals.
    */
   private static final class WholeNumber extends DelegatingDeserializer {
+    /** Beyond it, the text of a double does not have all digits of its value. */
+    private static final long MAX_EXACT_DOUBLE = 1L << 53;
+
     WholeNumber(ValueDeserializer<?> integer) {
       super(integer);
     }
@@ -112,11 +115,18 @@ final class NumberConversions extends SimpleModule {
         if (handledType() == int.class || handledType() == Integer.class) {
           return number.intValueExact();
         }
-        return number.longValueExact();
+        long whole = number.longValueExact();
+        return whole >= -MAX_EXACT_DOUBLE && whole <= MAX_EXACT_DOUBLE
+            ? whole
+            : refuse(number, context);
       } catch (ArithmeticException inexact) {
-        return context.reportInputMismatch(
-            this, "%s is no %s", number, handledType().getSimpleName());
+        return refuse(number, context);
       }
+    }
+
+    private Object refuse(BigDecimal number, DeserializationContext context) {
+      return context.reportInputMismatch(
+          this, "%s is no %s", number, handledType().getSimpleName());
     }
   }
 

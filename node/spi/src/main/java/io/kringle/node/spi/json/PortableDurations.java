@@ -8,6 +8,7 @@ import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.ext.javatime.ser.DurationSerializer;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
  * Writes a negative duration as {@code -PT1M30S}. Only Java reads its own {@code PT-1M-30S}. A
@@ -25,11 +26,28 @@ final class PortableDurations extends DurationSerializer {
 
   @Override
   public void serialize(Duration duration, JsonGenerator json, SerializationContext context) {
+    json.writeString(text(duration));
+  }
+
+  private static String text(Duration duration) {
     String text = duration.toString();
     // Java parses the amount before it applies the sign, and the lowest duration has no opposite.
-    json.writeString(
-        duration.isNegative() && duration.getSeconds() != Long.MIN_VALUE
-            ? "-" + text.replace("-", "")
-            : text);
+    return duration.isNegative() && duration.getSeconds() != Long.MIN_VALUE
+        ? "-" + text.replace("-", "")
+        : text;
+  }
+
+  static SimpleModule module() {
+    return new SimpleModule("kringle-durations")
+        .addSerializer(new PortableDurations())
+        .addKeySerializer(
+            Duration.class,
+            new ValueSerializer<>() {
+              @Override
+              public void serialize(
+                  Duration key, JsonGenerator json, SerializationContext context) {
+                json.writeName(text(key));
+              }
+            });
   }
 }

@@ -84,6 +84,19 @@ final class ExactValuesTest {
     assertThat(read(Pair.class, write(Pair.class, pair))).isEqualTo(pair);
   }
 
+  @Test
+  void refusesADoubleThatLacksDigitsOfItsValueAsALong() {
+    assertThatThrownBy(() -> read(long.class, "1.152921504606847e+18"))
+        .isInstanceOf(MalformedEntityException.class);
+  }
+
+  @Test
+  void writesKeysThatOtherLanguagesReadOrRefusesThem() {
+    assertThat(write(Object.class, Map.of(Duration.ofSeconds(-90), 1))).isEqualTo("{'-PT1M30S':1}");
+    assertThatThrownBy(() -> write(Object.class, Map.of(1, "a", "1", "b")))
+        .hasMessageContaining("same text");
+  }
+
   record Document(JsonNode body) {}
 
   @Test
