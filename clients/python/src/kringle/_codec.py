@@ -38,7 +38,8 @@ class Codec(Generic[T]):
             else:
                 data, media_type = self._write(value, replacing).encode(), "application/json"
         except (TypeError, ValueError, RecursionError) as failure:
-            raise CodecError(f"cannot encode a {type(value).__name__}: {failure}") from failure
+            hint = "; pass JSON data" if isinstance(failure, ValueError) else ""
+            raise CodecError(f"cannot encode a {type(value).__name__}: {failure}{hint}") from failure
         # A model has been read back already.
         if self._type is not Any and not (type(value) is self._type and is_model(self._type)):
             self._require_readable(data)

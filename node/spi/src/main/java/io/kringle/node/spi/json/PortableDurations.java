@@ -32,7 +32,7 @@ final class PortableDurations extends DurationSerializer {
   private static String text(Duration duration) {
     String text = duration.toString();
     // Java parses the amount before it applies the sign, and the lowest duration has no opposite.
-    return duration.isNegative() && duration.getSeconds() != Long.MIN_VALUE
+    return duration.isNegative() && duration.toSeconds() != Long.MIN_VALUE
         ? "-" + text.replace("-", "")
         : text;
   }
