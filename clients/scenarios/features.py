@@ -198,6 +198,83 @@ def groups_retry_failures_and_set_hopeless_messages_aside(t):
     equal(dead["failure"]["attempts"], 1)
 
 
+def groups_keep_the_order_of_a_key_through_failures_and_a_lost_member(t):
+    topic, handled, stalled = t.ring.topic(t.name), queue.Queue(), threading.Event()
+
+    def handle(message):
+        if message.attempt == 1 and message.value % 5 == 0:
+            raise HandlerFailure("Error", "try again")
+        handled.put((message.ordering_key, message.value))
+
+    def stall(_):
+        stalled.set()
+        time.sleep(TIMEOUT)
+
+    lost = t.other_process()
+    t.connect_by_url(lost).topic(t.name).consume("g", stall)
+    for number in range(30):
+        topic.publish(number, ordering_key=f"ø/{number % 3}")
+    assert stalled.wait(TIMEOUT)
+    topic.consume("g", handle, concurrency=8, retry_delay=seconds(0.05))
+    lost.process.kill()
+    found = [handled.get(timeout=TIMEOUT) for _ in range(30)]
+    for key in range(3):
+        equal([number for its, number in found if its == f"ø/{key}"], list(range(key, 30, 3)))
+    with raises("InvalidError", "ordering key"):
+        topic.publish(0, ordering_key="x" * 513)
+
+
+def filtered_subscriptions_share_connections_and_resume(t):
+    relay, ring = t.relayed()
+    topic, handled = t.ring.topic(t.name), queue.Queue()
+    feeds = [ring.topic(t.name).subscribe(key_prefix=f"ø/{number}/") for number in range(24)]
+    durable = ring.topic(t.name).subscribe(key_prefix="ø/23/", durable="d")
+    topic.consume("g", lambda message: handled.put(message.value), key_prefix="ø/7/")
+    with raises("InvalidError", "created with the key prefix 'ø/7/'"):
+        topic.consume("g", handled.put)
+    with raises("InvalidError", "key prefix may have"):
+        ring.topic(t.name).subscribe(key_prefix="x" * 513)
+
+    # More than the node sends ahead, for a subscription that nobody reads yet.
+    large = [f"{number}\n\n" * 20_000 for number in range(8)]
+    for value in large:
+        topic.publish(value, ordering_key="ø/22/a")
+    for number in range(22):
+        topic.publish(number, ordering_key=f"ø/{number}/a")
+    equal([feed.next().value for feed in feeds[:22]], list(range(22)))
+    equal([feeds[22].next().value for _ in large], large)
+    equal(handled.get(timeout=TIMEOUT), 7)
+
+    relay.cut()
+    topic.publish("later", ordering_key="ø/23/a")
+    topic.publish("last", ordering_key="ø/22/a")
+    equal([feeds[23].next().value, durable.next().value, feeds[22].next().value], ["later", "later", "last"])
+
+
+def running_consumers_are_rewound_to_a_time(t):
+    topic, handled = t.ring.topic(t.name), queue.Queue()
+    admin = t.connect_by_url(token=t.create_token(["admin"])["token"]).topic(t.name)
+    durable = topic.subscribe(durable="d")
+    topic.consume("g", lambda message: handled.put(message.value))
+    topic.publish("early")
+    time.sleep(0.05)
+    noon = {"$time": time.time()}
+    time.sleep(0.05)
+    topic.publish("late")
+    equal(topic.subscribe(start=noon).next().value, "late")
+    equal([durable.next().value, durable.next().value], ["early", "late"])
+    equal([handled.get(timeout=TIMEOUT) for _ in range(2)], ["early", "late"])
+    durable.acknowledge()
+
+    for consumer in ({"durable": "d"}, {"group": "g"}):
+        planned = {"next": 2, "repeated": 1, "skipped": 0}
+        await_true(lambda it=consumer, to=planned: admin.seek(noon, dry_run=True, **it) == to, "the offset")
+        equal(admin.seek(noon, **consumer), planned)
+    equal([durable.next().value, handled.get(timeout=TIMEOUT)], ["late", "late"])
+    with raises("NotFoundError", "no consumer group"):
+        admin.seek("oldest", group="absent")
+
+
 def a_slow_handler_costs_other_messages_no_attempt(t):
     topic, attempts = t.ring.topic(t.name), {}
 

@@ -2,7 +2,7 @@
 import { createInterface } from "node:readline";
 import * as kringle from "../../typescript/dist/index.js";
 
-const FIELDS = ["value", "headers", "key", "id", "attempt", "sequence", "state"];
+const FIELDS = ["value", "headers", "key", "id", "attempt", "sequence", "state", "ordering_key"];
 const LONG_OPTIONS = ["ifVersion", "fence", "start"];
 
 /** What the scenarios spell as Python does. */
@@ -24,7 +24,8 @@ function exported(key, value) {
   if (this[key] instanceof Uint8Array) return { $bytes: Buffer.from(this[key]).toString("base64") };
   if (typeof value === "bigint") return { $integer: String(value) };
   if (typeof value !== "object" || value === null || [Object, Array].includes(value.constructor)) return value ?? null;
-  const fields = Object.fromEntries(FIELDS.filter((name) => name in value).map((name) => [name, value[name]]));
+  const present = FIELDS.filter((name) => camelCase(name) in value);
+  const fields = Object.fromEntries(present.map((name) => [name, value[camelCase(name)]]));
   return { $handle: handles.push(value) - 1, fields };
 }
 
@@ -32,6 +33,7 @@ function imported(_, value) {
   if (value?.$bytes !== undefined) return Buffer.from(value.$bytes, "base64");
   if (value?.$integer) return BigInt(value.$integer);
   if (value?.$seconds !== undefined) return value.$seconds * 1000;
+  if (value?.$time) return new Date(value.$time * 1000);
   if (value?.$handle) return handles[value.$handle];
   if (value?.$codec) return kringle[value.$codec];
   if (value?.$unencodable) return NaN;

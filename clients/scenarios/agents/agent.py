@@ -6,6 +6,7 @@ import asyncio
 import base64
 import concurrent.futures
 import dataclasses
+import datetime
 import inspect
 import itertools
 import json
@@ -18,7 +19,7 @@ import kringle
 import kringle.blocking
 
 IS_BLOCKING = "blocking" in sys.argv
-FIELDS = ("value", "headers", "key", "id", "attempt", "sequence", "state")
+FIELDS = ("value", "headers", "key", "id", "attempt", "sequence", "state", "ordering_key")
 
 handles: dict[int, Any] = {0: kringle.blocking if IS_BLOCKING else kringle}
 callbacks: dict[int, concurrent.futures.Future[Any]] = {}
@@ -53,6 +54,8 @@ def imported(value: dict[str, Any]) -> Any:
             return int(text)
         case {"$seconds": seconds}:
             return seconds
+        case {"$time": seconds}:
+            return datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc)
         case {"$handle": number}:
             return handles[number]
         case {"$codec": name}:

@@ -14,7 +14,8 @@ const LINE_FEED = 10;
 /** A later version of the ring may send others. */
 const TYPES = new Set([
   ...["serving", "subscribed", "ended", "over", "task", "request", "command", "offer"],
-  ...["message", "binary", "missed", "put", "deleted", "current", "reset"],
+  ...["message", "binary", "missed", "put", "deleted", "current", "reset", "position"],
+  ...["sharing", "refused", "checkpoint"],
 ]);
 
 /** A server-sent event (WHATWG HTML, section 9.2). `fields` has all others than `data`. */
@@ -95,37 +96,50 @@ export async function* chunksOf(response: Response, signal?: AbortSignal): Async
   }
 }
 
-/** One connection. It reads only on demand, so a slow reader pauses the node. */
-export class EventStream {
+/** The events of one request. */
+export abstract class EventStream {
   /** Set at the end, if the stream must not be reopened. */
   ending: KringleError | undefined;
   isOpen = true;
-  readonly #parser = new EventParser();
-  readonly #chunks: AsyncGenerator<Buffer, undefined>;
+  /** The next one comes last. */
   #events: Event[] = [];
 
-  constructor(readonly response: Response) {
-    this.#chunks = chunksOf(response);
+  constructor(readonly response: Response) {}
+
+  /** Waits for further events, or for the end. */
+  protected abstract read(): Promise<Event[]>;
+
+  /** Drops the unread events, and asks for no more. */
+  close(): void {
+    this.isOpen = false;
+    this.#events = [];
   }
 
   /** Returns nothing at the end. */
   async next(): Promise<Event | undefined> {
-    while (this.isOpen && !this.#events.length) {
-      const { value } = await this.#chunks.next();
-      if (value) this.#events = this.#parser.feed(value).reverse();
-      else this.close();
-    }
+    while (this.isOpen && !this.#events.length) this.#events = (await this.read()).reverse();
     const event = this.#events.pop();
-    if (!this.isOpen || event?.type !== "ended") return this.isOpen ? event : undefined;
+    if (!this.isOpen || event?.type !== "ended" || event.fields.stream) return this.isOpen ? event : undefined;
     const ended = event.json<{ reason: string; reconnect: boolean; type?: string }>();
     if (!ended.reconnect) this.ending = errorOfEnding(ended);
     this.close();
     return undefined;
   }
+}
 
-  /** Drops the connection and its unread events. */
-  close(): void {
-    this.isOpen = false;
+/** One connection. It reads only on demand, so a slow reader pauses the node. */
+class Connection extends EventStream {
+  readonly #parser = new EventParser();
+  readonly #chunks = chunksOf(this.response);
+
+  protected async read(): Promise<Event[]> {
+    const { value } = await this.#chunks.next();
+    if (!value) this.close();
+    return value ? this.#parser.feed(value) : [];
+  }
+
+  override close(): void {
+    super.close();
     this.response.stream?.destroy();
   }
 }
@@ -137,7 +151,7 @@ export type Opened = [EventStream, Event];
 export async function openStream(transport: Transport, request: Request): Promise<Opened> {
   const deadline = performance.now() + transport.timeout;
   for (;;) {
-    const stream = new EventStream(await transport.send({ ...request, isControl: true, isStreamed: true }));
+    const stream = new Connection(await transport.send({ ...request, isControl: true, isStreamed: true }));
     const forget = onAbort(request.signal, () => stream.close());
     try {
       if (stream.response.mediaType !== "text/event-stream") throw stream.response.foreign();
@@ -158,13 +172,18 @@ export async function openStream(transport: Transport, request: Request): Promis
 }
 
 /** Continues a stream however long the ring is away. Throws if the ring refuses it. */
-export async function reopenStream(transport: Transport, ended: EventStream, request: Request): Promise<Opened> {
+export async function reopenStream(
+  transport: Transport,
+  ended: EventStream,
+  request: Request,
+  open = openStream,
+): Promise<Opened> {
   const isTokenReplaced = transport.settings.token(true) !== ended.response.token;
   if (ended.ending && !(ended.ending instanceof AccessError && isTokenReplaced)) throw ended.ending;
   for (let failures = 0; ; failures++) {
     await sleep(backoff(failures, 100, 2000), request.signal);
     try {
-      return await openStream(transport, request);
+      return await open(transport, request);
     } catch (error) {
       if (!(isPassing(error) || error instanceof ConfigurationError)) throw error;
       if (!failures) transport.logger.warn(`reconnecting a stream: ${reasonOf(error)}`);

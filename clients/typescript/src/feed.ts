@@ -2,6 +2,7 @@ import { reasonOf } from "./codec.js";
 import { ClosedError } from "./errors.js";
 import { type Event, type EventStream, type Opened, openStream, reopenStream } from "./events.js";
 import { read, type Request } from "./request.js";
+import { Sharing } from "./sharing.js";
 import { onAbort } from "./timing.js";
 import type { Transport } from "./transport.js";
 
@@ -14,6 +15,8 @@ export abstract class Feed<T> implements AsyncIterableIterator<T>, AsyncDisposab
   readonly #path: string;
   readonly #closed = new AbortController();
   #stream: EventStream | undefined;
+  #opener = openStream;
+  #release: (() => void) | undefined;
   #signal: AbortSignal | undefined;
   #forget: (() => void) | undefined;
   #previous: Promise<unknown> = Promise.resolve();
@@ -32,7 +35,13 @@ export abstract class Feed<T> implements AsyncIterableIterator<T>, AsyncDisposab
 
   /** @internal */
   async open(signal: AbortSignal | undefined): Promise<this> {
-    this.#adopt(await openStream(this.transport, this.#request(signal)));
+    [this.#opener, this.#release] = Sharing.of(this.transport).take();
+    try {
+      this.#adopt(await this.#opener(this.transport, this.#request(signal)));
+    } catch (error) {
+      this.#release();
+      throw error;
+    }
     this.transport.resources.add(this);
     this.#signal = signal;
     this.#forget = onAbort(signal, () => void this.close());
@@ -45,7 +54,8 @@ export abstract class Feed<T> implements AsyncIterableIterator<T>, AsyncDisposab
     const stream = this.#stream!;
     const event = await stream.next();
     try {
-      if (!event && !signal.aborted) this.#adopt(await reopenStream(this.transport, stream, this.#request(signal)));
+      if (!event && !signal.aborted)
+        this.#adopt(await reopenStream(this.transport, stream, this.#request(signal), this.#opener));
     } catch (error) {
       if (!signal.aborted) {
         this.transport.logger.warn(`a stream has ended: ${reasonOf(error)}`);
@@ -71,7 +81,7 @@ export abstract class Feed<T> implements AsyncIterableIterator<T>, AsyncDisposab
     this.#forget?.();
     await this.leave();
     this.#stream?.close();
-    this.transport.resources.delete(this);
+    if (this.transport.resources.delete(this)) this.#release?.();
   }
 
   /** @internal Runs before the connection is dropped. */

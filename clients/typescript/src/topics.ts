@@ -1,22 +1,44 @@
 import { randomUUID } from "node:crypto";
 import { type Codec, type Content, contentOf, decode, encode, json } from "./codec.js";
-import { DeclineError, MissedMessagesError, NonRetryableError } from "./errors.js";
+import { DeclineError, InvalidError, MissedMessagesError, NonRetryableError } from "./errors.js";
 import type { Event, EventStream } from "./events.js";
 import { Feed } from "./feed.js";
-import type { SendOptions, WorkOptions } from "./options.js";
-import { duration, type Long, message, once, query, segment } from "./request.js";
+import type { Options, SendOptions, WorkOptions } from "./options.js";
+import { duration, type Long, message, once, query, segment, write } from "./request.js";
 import { failure, Session } from "./session.js";
 import type { Transport } from "./transport.js";
 import { Delivery, type Handler, type Job, Worker } from "./workers.js";
 
 const MIN_PREFETCH = 16;
+const ORDERING_KEY = "ordering-key";
 
-/** Where a new subscription or group begins: at the next message, the oldest retained one, or a sequence number. */
-export type Start = "now" | "oldest" | bigint;
+/** Where a consumer begins: at the next message, the oldest retained one, a sequence number, or a time. */
+export type Start = "now" | "oldest" | bigint | Date;
+
+/** What `publish` takes. */
+export interface PublishOptions extends SendOptions {
+  /** A consumer group handles the messages of one key in order, one at a time. */
+  orderingKey?: string;
+}
+
+/** What `seek` takes: the name of a consumer group or of a durable subscription. */
+export type SeekOptions = Options & ({ group: string } | { durable: string }) & { dryRun?: boolean };
+
+/** The effect of `seek`. */
+export interface SeekResult {
+  /** The sequence number with which the consumer continues. */
+  readonly next: bigint;
+  /** How many earlier messages it receives because of the seek. */
+  readonly repeated: bigint;
+  /** How many unacknowledged messages it no longer receives. */
+  readonly skipped: bigint;
+}
 
 /** What `subscribe` takes. */
 export interface SubscribeOptions {
   start?: Start;
+  /** Asks for only the messages whose ordering key begins with it. */
+  keyPrefix?: string;
   /**
    * A name under which the ring remembers the position, and keeps the unread messages. Asking for the next message
    * acknowledges the previous one, so the message that a process was handling comes again.
@@ -29,6 +51,8 @@ export interface SubscribeOptions {
 /** What `consume` takes. Times are milliseconds. */
 export interface ConsumeOptions extends WorkOptions {
   start?: Start;
+  /** The group gets only the messages whose ordering key begins with it. All its members must pass the same. */
+  keyPrefix?: string;
   /** After so many (16), a message becomes a dead letter. */
   maxAttempts?: number;
   /** The first back-off after a failed attempt (500). */
@@ -54,8 +78,10 @@ export interface AnycastOptions<R> extends Omit<SendOptions, "idempotencyKey"> {
 export class Message<T> extends Delivery<T> {
   /** Its place in the topic, from 1. */
   readonly sequence: bigint;
-  /** How often a group has delivered it, from 1. */
+  /** How often a group or durable subscription has delivered it, from 1. */
   readonly attempt: number;
+  /** The key with which it was published. */
+  readonly orderingKey: string | undefined;
   /** When it was published. */
   readonly time: Date;
 
@@ -65,6 +91,7 @@ export class Message<T> extends Delivery<T> {
     // After a recovery or a restore, an id also names the topic's epoch.
     this.sequence = BigInt(id.replace(/@.*/, ""));
     this.attempt = Number(fields.delivery ?? 1);
+    this.orderingKey = this.headers[ORDERING_KEY];
     this.time = new Date(fields.time ?? 0);
   }
 }
@@ -77,7 +104,7 @@ export class Subscription<T> extends Feed<Message<T>> {
   readonly #codec: Codec<T>;
   #session: Session | undefined;
   #last: Message<T> | undefined;
-  #epoch: string | undefined;
+  #history: string | undefined;
   #unacknowledged: string | undefined;
 
   /** @internal */
@@ -104,7 +131,9 @@ export class Subscription<T> extends Feed<Message<T>> {
     this.#acknowledge();
     const event = await this.nextEvent();
     if (!event) return undefined;
-    this.position = this.#unacknowledged = event.id;
+    this.position = event.id;
+    if (event.type === "position") return undefined;
+    this.#unacknowledged = event.id;
     if (event.type === "missed") {
       const gap = missed(event);
       this.transport.logger.warn(`a stream has ended: ${gap.message}`);
@@ -112,8 +141,10 @@ export class Subscription<T> extends Feed<Message<T>> {
     }
     const next = new Message(this.#codec, event);
     // A later epoch reuses numbers, and its messages may get their time from a clock that is behind.
-    const last = event.fields.epoch === this.#epoch ? this.#last : undefined;
-    this.#epoch = event.fields.epoch;
+    // A seek repeats messages on purpose.
+    const history = `${event.fields.epoch} ${event.fields.seek}`;
+    const last = history === this.#history ? this.#last : undefined;
+    this.#history = history;
     // A durable subscription resumes at its stored offset. The time tells a new topic of the same name apart.
     const isRepeated = this.#session && last && next.sequence <= last.sequence && next.time <= last.time;
     return isRepeated ? undefined : (this.#last = next);
@@ -155,17 +186,22 @@ export class Topic<T> {
   }
 
   /** Stores a message on a majority of the topic's replicas, and returns its sequence number. */
-  async publish(value: T, options: SendOptions = {}): Promise<bigint> {
+  async publish(value: T, options: PublishOptions = {}): Promise<bigint> {
+    if (options.orderingKey !== undefined) {
+      options = { ...options, headers: { ...options.headers, [ORDERING_KEY]: options.orderingKey } };
+    }
     const request = once(message(this.#path, encode(this.#codec, value), options), options.idempotencyKey);
     return BigInt((await this.#transport.send(request)).json<{ sequence: Long }>().sequence);
   }
 
   /** Returns every message from `start` on. */
-  async subscribe({ start, durable, signal }: SubscribeOptions = {}): Promise<Subscription<T>> {
+  async subscribe({ start, keyPrefix, durable, signal }: SubscribeOptions = {}): Promise<Subscription<T>> {
     const subscriber = durable === undefined ? undefined : randomUUID();
     const heartbeats = durable !== undefined;
     // The gap becomes an error here, so that the messages before it can still be acknowledged.
-    const path = this.#path + query({ from: start, durable, subscriber, heartbeats, "allow-gaps": true });
+    const path =
+      this.#path +
+      query({ from: position(start), "key-prefix": keyPrefix, durable, subscriber, heartbeats, "allow-gaps": true });
     return new Subscription(this.#transport, path, this.#codec).open(signal);
   }
 
@@ -177,7 +213,8 @@ export class Topic<T> {
     const { concurrency = 1, onMissed } = options;
     const parameters = query({
       group,
-      from: options.start,
+      from: position(options.start),
+      "key-prefix": options.keyPrefix,
       concurrency: Math.max(MIN_PREFETCH, concurrency),
       "max-attempts": options.maxAttempts,
       "retry-delay": duration(options.retryDelay),
@@ -196,6 +233,18 @@ export class Topic<T> {
       };
     };
     return Worker.start(this.#transport, { path: this.#path + parameters, concurrency, handler, job, isGroup: true });
+  }
+
+  /**
+   * Rewinds a consumer group or durable subscription, or lets it skip messages, even while it runs. Needs the role
+   * admin. A `dryRun` only counts. Throws a NotFoundError if the consumer does not exist.
+   */
+  async seek(to: Start, options: SeekOptions): Promise<SeekResult> {
+    const { group, durable, dryRun }: { group?: string; durable?: string; dryRun?: boolean } = options;
+    const path = `${this.#path}/seek${query({ group, durable, to: position(to), "dry-run": dryRun })}`;
+    const response = await this.#transport.send({ ...write("POST", path, undefined, options), isRepeatable: dryRun });
+    const { next, repeated, skipped } = response.json<Record<keyof SeekResult, Long>>();
+    return { next: BigInt(next), repeated: BigInt(repeated), skipped: BigInt(skipped) };
   }
 
   /**
@@ -224,6 +273,12 @@ export class Topic<T> {
     const path = `${this.#path}/anycast${query({ concurrency, confirm: true, heartbeats: true })}`;
     return Worker.start(this.#transport, { path, concurrency, handler, job });
   }
+}
+
+function position(start: Start | undefined): string | bigint | undefined {
+  if (!(start instanceof Date)) return start;
+  if (Number.isNaN(start.getTime())) throw new InvalidError("the position in the topic is an invalid Date");
+  return start.toISOString();
 }
 
 function missed(event: Event): MissedMessagesError {

@@ -39,7 +39,7 @@ from .leases import Lease
 from .records import DELETE, Delete, Record, Records
 from .services import Call, Service
 from .tasks import Queue, Task, TaskStatus
-from .topics import Message, Start, Subscription, Topic
+from .topics import Message, SeekResult, Start, Subscription, Topic
 from .transactions import Transaction
 from .watches import Change, Watch
 from .workers import Delivery, Handler, Worker
@@ -80,6 +80,7 @@ __all__ = [
     "Record",
     "Records",
     "RetryAfterError",
+    "SeekResult",
     "Service",
     "ServiceError",
     "Start",

@@ -6,7 +6,7 @@ import asyncio
 import collections
 import json
 import logging
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -25,7 +25,8 @@ _MAX_EVENT_BYTES = 120 << 20
 # A later version of the ring may send others.
 _TYPES = frozenset(
     {"serving", "subscribed", "ended", "over", "task", "request", "command", "offer"}
-    | {"message", "binary", "missed", "put", "deleted", "current", "reset"}
+    | {"message", "binary", "missed", "put", "deleted", "current", "reset", "position"}
+    | {"sharing", "refused", "checkpoint"}
 )
 
 
@@ -102,24 +103,30 @@ class EventStream:
     async def next(self) -> Event | None:
         """Returns None at the end; ``ending`` is then set if the stream must not be reopened."""
         while self.is_open and not self._events:
-            if chunk := await read_chunk(self.response):
-                self._events.extend(self._parser.feed(chunk))
-            else:
-                self.close()
+            await self._fill()
         if not self.is_open:
             return None
         event = self._events.popleft()
-        if event.type != "ended":
+        if event.type != "ended" or "stream" in event.fields:
             return event
         if not (ended := event.json())["reconnect"]:
             self.ending = _of_ending(ended)
         self.close()
         return None
 
+    async def _fill(self) -> None:
+        if chunk := await read_chunk(self.response):
+            self._events.extend(self._parser.feed(chunk))
+        else:
+            self.close()
+
     def close(self) -> None:
         """Drops the connection and its unread events."""
         self.is_open = False
         self.response.http.close()
+
+
+Opener = Callable[[Transport, Request], Awaitable[tuple[EventStream, Event]]]
 
 
 async def open_stream(transport: Transport, request: Request) -> tuple[EventStream, Event]:
@@ -142,7 +149,7 @@ async def open_stream(transport: Transport, request: Request) -> tuple[EventStre
 
 
 async def reopen_stream(
-    transport: Transport, ended: EventStream, request: Callable[[], Request]
+    transport: Transport, ended: EventStream, request: Callable[[], Request], opener: Opener = open_stream
 ) -> tuple[EventStream, Event]:
     """Continues a stream however long the ring is away. Raises if the ring refuses it."""
     is_token_replaced = transport.settings.token(reread=True) != ended.response.token
@@ -152,7 +159,7 @@ async def reopen_stream(
     while True:
         await asyncio.sleep(backoff(failures, first=0.1, longest=2))
         try:
-            return await open_stream(transport, request())
+            return await opener(transport, request())
         except KringleError as failure:
             if not (is_passing(failure) or isinstance(failure, ConfigurationError)):
                 raise

@@ -7,8 +7,9 @@ import os
 from collections.abc import Generator
 from typing import Any, Generic, TypeVar
 
-from ._events import Event, EventStream, log, open_stream, reopen_stream
+from ._events import Event, EventStream, Opener, log, open_stream, reopen_stream
 from ._request import Request
+from ._sharing import Sharing
 from ._transport import Runtime, Transport
 from .errors import InvalidError, KringleError
 
@@ -23,6 +24,7 @@ class Feed(abc.ABC, Generic[T]):
         self._transport = transport
         self._runtime: Runtime | None = None
         self._stream: EventStream | None = None
+        self._opener: Opener = open_stream
         self._is_closed = False
 
     @abc.abstractmethod
@@ -39,8 +41,15 @@ class Feed(abc.ABC, Generic[T]):
     async def _open(self: F) -> F:
         if not self._stream and not self._is_closed:
             self._runtime = self._transport.runtime()
-            self._adopt(*await open_stream(self._transport, self._request()))
-            self._runtime.resources.add(self)
+            sharing = self._runtime.sharing = self._runtime.sharing or Sharing()
+            self._opener = sharing.take()
+            try:
+                self._adopt(*await self._opener(self._transport, self._request()))
+            finally:
+                if self._stream and not self._is_closed:
+                    self._runtime.resources.add(self)
+                else:
+                    sharing.release(self._opener)
         return self
 
     def _adopt(self, stream: EventStream, first: Event) -> None:
@@ -59,7 +68,8 @@ class Feed(abc.ABC, Generic[T]):
             if self._stream and (event := await self._stream.next()):
                 return event
             if self._stream and not self._is_closed:
-                self._adopt(*await reopen_stream(self._transport, self._stream, self._request_unless_closed))
+                request = self._request_unless_closed
+                self._adopt(*await reopen_stream(self._transport, self._stream, request, self._opener))
         except KringleError as failure:
             if not self._is_closed:
                 log.warning("a stream has ended: %s", failure)
@@ -77,6 +87,8 @@ class Feed(abc.ABC, Generic[T]):
         """Ends the iteration."""
         self._is_closed = True
         if self._stream and self._runtime and self._runtime is self._transport.started():
+            if self in self._runtime.resources and self._runtime.sharing:
+                self._runtime.sharing.release(self._opener)
             self._runtime.resources.discard(self)
             self._stream.close()
 

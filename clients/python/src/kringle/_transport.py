@@ -29,6 +29,7 @@ from .errors import (
 )
 
 if TYPE_CHECKING:
+    from ._sharing import Sharing
     from .workers import Worker
 
 T = TypeVar("T")
@@ -80,6 +81,7 @@ class Runtime:
         self.tasks: set[asyncio.Task[Any]] = set()
         self.workers: set[Worker] = set()
         self.resources: set[Resource] = set()
+        self.sharing: Sharing | None = None
         self.in_flight = 0
         self.idle = asyncio.Event()
         self.outcome: asyncio.Future[KringleError | None] = self.loop.create_future()

@@ -151,13 +151,16 @@ class Topic(Generic[T]):
     def __init__(self, inner: kringle.Topic[T]) -> None:
         self._inner = inner
         self.publish = blocking(inner.publish)
+        self.seek = blocking(inner.seek)
         self.anycast = blocking(inner.anycast)
         self.consume = _working(inner.consume)
         self.accept = _working(inner.accept)
 
-    def subscribe(self, *, start: kringle.Start = "now", durable: str | None = None) -> Subscription[T]:
+    def subscribe(
+        self, *, start: kringle.Start = "now", durable: str | None = None, key_prefix: str | None = None
+    ) -> Subscription[T]:
         """See `kringle.Topic.subscribe`."""
-        return Subscription(self._inner.subscribe(start=start, durable=durable))
+        return Subscription(self._inner.subscribe(start=start, durable=durable, key_prefix=key_prefix))
 
 
 class Queue(Generic[T]):

@@ -8,6 +8,7 @@ import functools
 import json
 import os
 from collections.abc import Mapping
+from dataclasses import dataclass
 from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
 from ._codec import ANY, Codec, content_of
@@ -17,16 +18,32 @@ from ._request import Request, duration, message_headers, query, read, segment
 from ._session import Result, Session
 from ._times import Duration, read_time
 from ._transport import Transport
-from .errors import DeclineError, MissedMessagesError, NonRetryableError, _of_gap
+from .errors import DeclineError, InvalidError, MissedMessagesError, NonRetryableError, _of_gap
 from .workers import Delivery, Handler, Job, Rules, Worker, checked
 
 T = TypeVar("T")
 
-Start: TypeAlias = Literal["now", "oldest"] | int
-"""Where a new subscription or group begins: at the next message, the oldest retained one, or a sequence number."""
+Start: TypeAlias = Literal["now", "oldest"] | int | datetime.datetime
+"""Where a consumer begins: at the next message, the oldest retained one, a sequence number, or a time with a zone."""
 
 _MIN_PREFETCH = 16
 _ACKNOWLEDGE_TIMEOUT = 3.0
+_ORDERING_KEY = "ordering-key"
+
+
+@dataclass(frozen=True, slots=True)
+class SeekResult:
+    """The effect of `Topic.seek`.
+
+    Attributes:
+        next: The sequence number with which the consumer continues.
+        repeated: How many earlier messages it receives because of the seek.
+        skipped: How many unacknowledged messages it no longer receives.
+    """
+
+    next: int
+    repeated: int
+    skipped: int
 
 
 class Message(Delivery[T]):
@@ -34,7 +51,8 @@ class Message(Delivery[T]):
 
     Attributes:
         sequence: Its place in the topic, from 1.
-        attempt: How often a group has delivered it, from 1.
+        attempt: How often a group or durable subscription has delivered it, from 1.
+        ordering_key: The key with which it was published.
     """
 
     def __init__(self, codec: Codec[T], event: Event) -> None:
@@ -42,8 +60,9 @@ class Message(Delivery[T]):
         super().__init__(codec, data, json.loads(event.fields["headers"]) if "headers" in event.fields else {})
         self.sequence = _sequence(event)
         self.attempt = int(event.fields.get("delivery", 1))
+        self.ordering_key = self.headers.get(_ORDERING_KEY)
         self._time = event.fields["time"]
-        self._epoch = event.fields.get("epoch")
+        self._history = (event.fields.get("epoch"), event.fields.get("seek"))
 
     @functools.cached_property
     def time(self) -> datetime.datetime:
@@ -57,12 +76,25 @@ class Subscription(Feed[Message[T]]):
     Raises MissedMessagesError if the topic has dropped messages before they were read; iterate again to go on.
     """
 
-    def __init__(self, transport: Transport, path: str, codec: Codec[T], start: Start, durable: str | None) -> None:
+    def __init__(
+        self,
+        transport: Transport,
+        path: str,
+        codec: Codec[T],
+        start: Start,
+        durable: str | None,
+        key_prefix: str | None,
+    ) -> None:
         super().__init__(transport)
         subscriber = None if durable is None else os.urandom(8).hex()
         # The gap becomes an error here, so that the messages before it can still be acknowledged.
         self._path = path + query(
-            from_=start, durable=durable, subscriber=subscriber, heartbeats=durable is not None, allow_gaps=True
+            from_=_position(start),
+            key_prefix=key_prefix,
+            durable=durable,
+            subscriber=subscriber,
+            heartbeats=durable is not None,
+            allow_gaps=True,
         )
         self._codec = codec
         self._position = ""
@@ -87,6 +119,8 @@ class Subscription(Feed[Message[T]]):
             if not (event := await self._next_event()):
                 continue
             self._position = event.fields["id"]
+            if event.type == "position":
+                continue
             self._unacknowledged = _sequence(event)
             if event.type == "missed":
                 gap = _of_gap(event.json())
@@ -100,10 +134,11 @@ class Subscription(Feed[Message[T]]):
     def _is_repeated(self, message: Message[T]) -> bool:
         """A durable subscription resumes at its stored offset. The time tells a new topic of the same name apart.
 
-        A later epoch reuses numbers, and its messages may get their time from a clock that is behind.
+        A later epoch reuses numbers, and its messages may get their time from a clock that is behind. A seek
+        repeats messages on purpose.
         """
         last = self._last
-        if not (self._session and last and message._epoch == last._epoch):
+        if not (self._session and last and message._history == last._history):
             return False
         return message.sequence <= last.sequence and message.time <= last.time
 
@@ -150,24 +185,30 @@ class Topic(Generic[T]):
         self,
         value: T,
         *,
+        ordering_key: str | None = None,
         headers: Mapping[str, str] | None = None,
         idempotency_key: str | None = None,
         timeout: Duration | None = None,
     ) -> int:
         """Stores a message on a majority of the topic's replicas, and returns its sequence number.
 
-        The library's own retries never publish twice. Pass an ``idempotency_key`` to retry for two minutes yourself.
+        A consumer group handles the messages of one ``ordering_key`` in order, one at a time. The library's own retries
+        never publish twice. Pass an ``idempotency_key`` to retry for two minutes yourself.
         """
+        if ordering_key is not None:
+            headers = {**(headers or {}), _ORDERING_KEY: ordering_key}
         request = Request("POST", self._path, self._codec.encode(value), message_headers(headers), timeout=timeout)
         return int((await self._transport.send(request.once(idempotency_key))).json()["sequence"])
 
-    def subscribe(self, *, start: Start = "now", durable: str | None = None) -> Subscription[T]:
-        """Returns every message from ``start`` on.
+    def subscribe(
+        self, *, start: Start = "now", durable: str | None = None, key_prefix: str | None = None
+    ) -> Subscription[T]:
+        """Returns every message from ``start`` on, or only those whose ordering key begins with ``key_prefix``.
 
         With ``durable``, the ring remembers the position under that name, and keeps the unread messages. Asking for
         the next message acknowledges the previous one, so the message that a process was handling comes again.
         """
-        return Subscription(self._transport, self._path, self._codec, start, durable)
+        return Subscription(self._transport, self._path, self._codec, start, durable, key_prefix)
 
     async def consume(
         self,
@@ -176,6 +217,7 @@ class Topic(Generic[T]):
         *,
         concurrency: int = 1,
         start: Start = "now",
+        key_prefix: str | None = None,
         max_attempts: int | None = None,
         retry_delay: Duration | None = None,
         ack_timeout: Duration | None = None,
@@ -186,7 +228,8 @@ class Topic(Generic[T]):
         A handler that raises gets the message again after a back-off from ``retry_delay`` (0.5 s). After
         ``max_attempts`` (16) or a NonRetryableError, it becomes a dead letter. A handler has ``ack_timeout`` (30 s).
         If the topic has dropped unread messages, ``on_missed`` is told and the group goes on. Without it, the worker
-        ends with MissedMessagesError.
+        ends with MissedMessagesError. With ``key_prefix``, the group gets only the messages whose ordering key begins
+        with it; all its members must pass the same.
         """
         checked(handler)
 
@@ -201,7 +244,8 @@ class Topic(Generic[T]):
 
         path = self._path + query(
             group=group,
-            from_=start,
+            from_=_position(start),
+            key_prefix=key_prefix,
             concurrency=max(_MIN_PREFETCH, concurrency),
             max_attempts=max_attempts,
             retry_delay=duration(retry_delay),
@@ -211,6 +255,23 @@ class Topic(Generic[T]):
         )
         rules = Rules(is_interruptible=True, is_group=True)
         return await Worker(self._transport, path, concurrency, rules, job)._start()
+
+    async def seek(
+        self,
+        to: Start,
+        *,
+        group: str | None = None,
+        durable: str | None = None,
+        dry_run: bool = False,
+        timeout: Duration | None = None,
+    ) -> SeekResult:
+        """Rewinds a consumer group or durable subscription, or lets it skip messages, even while it runs.
+
+        Needs the role admin. A ``dry_run`` only counts. Raises NotFoundError if the consumer does not exist.
+        """
+        path = self._path + "/seek" + query(group=group, durable=durable, to=_position(to), dry_run=dry_run)
+        result = (await self._transport.send(Request("POST", path, is_repeatable=dry_run, timeout=timeout))).json()
+        return SeekResult(result["next"], result["repeated"], result["skipped"])
 
     async def anycast(
         self,
@@ -243,6 +304,14 @@ class Topic(Generic[T]):
 
         path = self._path + "/anycast" + query(concurrency=concurrency, confirm=True, heartbeats=True)
         return await Worker(self._transport, path, concurrency, Rules(), job)._start()
+
+
+def _position(start: Start) -> str | int:
+    if not isinstance(start, datetime.datetime):
+        return start
+    if start.utcoffset() is None:
+        raise InvalidError(f"the time {start} needs a zone: pass tzinfo, or call astimezone() for the local one")
+    return start.isoformat()
 
 
 def _sequence(event: Event) -> int:

@@ -236,8 +236,9 @@ public record EntityEffect<S, C, R>(
   }
 
   /**
-   * Publishes a message, after this entity's earlier messages to that topic. A client host needs
-   * the role {@code publish} for the topic.
+   * Publishes a message, after this entity's earlier messages to that topic. Its {@linkplain
+   * Headers#orderingKey ordering key} is the entity's key, unless the {@link #headers} have
+   * another. A client host needs the role {@code publish} for the topic.
    *
    * @param type as for {@link KringleTopics#topic}
    * @throws IllegalArgumentException if the name is invalid

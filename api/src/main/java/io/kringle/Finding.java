@@ -41,6 +41,8 @@ public enum Finding {
   COLLECTION_RESUMED,
   /** A collection rejects requests, because its handler has failed. */
   COLLECTION_SUSPENDED,
+  /** A consumer group or durable subscription does not get past a message. */
+  CONSUMER_STUCK,
   /** A node keeps data of a range that was declared empty. */
   DATA_SET_ASIDE,
 

@@ -19,6 +19,7 @@ import java.time.Duration;
  * @param parallelism the maximum number of calls of the handler at a time, each on its own thread;
  *     1 to 1 000. It raises a lower {@code concurrency}
  * @param allowsGaps see {@link #allowGaps}
+ * @param keyPrefix see {@link #keyPrefix(String)}; empty for all messages
  */
 public record GroupOptions(
     Start from,
@@ -27,7 +28,8 @@ public record GroupOptions(
     int maxAttempts,
     Duration retryDelay,
     int parallelism,
-    boolean allowsGaps) {
+    boolean allowsGaps,
+    String keyPrefix) {
   /** The maximum factor by which {@link #retryDelay} grows. */
   public static final int MAX_BACKOFF = 64;
 
@@ -49,7 +51,7 @@ public record GroupOptions(
    */
   public static final GroupOptions DEFAULT =
       new GroupOptions(
-          new Start.Now(), 16, Duration.ofSeconds(30), 16, Duration.ofMillis(500), 1, false);
+          new Start.Now(), 16, Duration.ofSeconds(30), 16, Duration.ofMillis(500), 1, false, "");
 
   /** The maximum {@link #concurrency}. */
   public static final int MAX_CONCURRENCY = 1_000;
@@ -59,6 +61,7 @@ public record GroupOptions(
 
   /** Validates the arguments. */
   public GroupOptions {
+    Headers.checkKeyPrefix(keyPrefix);
     if (concurrency < 1 || concurrency > MAX_CONCURRENCY) {
       throw new IllegalArgumentException(
           "concurrency must be between 1 and " + MAX_CONCURRENCY + ", was " + concurrency);
@@ -84,37 +87,44 @@ public record GroupOptions(
   /** Returns a copy with the given start position. */
   public GroupOptions from(Start start) {
     return new GroupOptions(
-        start, concurrency, ackTimeout, maxAttempts, retryDelay, parallelism, allowsGaps);
+        start,
+        concurrency,
+        ackTimeout,
+        maxAttempts,
+        retryDelay,
+        parallelism,
+        allowsGaps,
+        keyPrefix);
   }
 
   /** Returns a copy with the given maximum number of unacknowledged messages. */
   public GroupOptions concurrency(int messages) {
     return new GroupOptions(
-        from, messages, ackTimeout, maxAttempts, retryDelay, parallelism, allowsGaps);
+        from, messages, ackTimeout, maxAttempts, retryDelay, parallelism, allowsGaps, keyPrefix);
   }
 
   /** Returns a copy with the given acknowledgement timeout. */
   public GroupOptions ackTimeout(Duration time) {
     return new GroupOptions(
-        from, concurrency, time, maxAttempts, retryDelay, parallelism, allowsGaps);
+        from, concurrency, time, maxAttempts, retryDelay, parallelism, allowsGaps, keyPrefix);
   }
 
   /** Returns a copy with the given maximum number of deliveries. */
   public GroupOptions maxAttempts(int count) {
     return new GroupOptions(
-        from, concurrency, ackTimeout, count, retryDelay, parallelism, allowsGaps);
+        from, concurrency, ackTimeout, count, retryDelay, parallelism, allowsGaps, keyPrefix);
   }
 
   /** Returns a copy with the given initial retry delay. */
   public GroupOptions retryDelay(Duration first) {
     return new GroupOptions(
-        from, concurrency, ackTimeout, maxAttempts, first, parallelism, allowsGaps);
+        from, concurrency, ackTimeout, maxAttempts, first, parallelism, allowsGaps, keyPrefix);
   }
 
   /** Returns a copy whose handler is called for up to this many messages at a time. */
   public GroupOptions parallelism(int calls) {
     return new GroupOptions(
-        from, concurrency, ackTimeout, maxAttempts, retryDelay, calls, allowsGaps);
+        from, concurrency, ackTimeout, maxAttempts, retryDelay, calls, allowsGaps, keyPrefix);
   }
 
   /**
@@ -123,6 +133,18 @@ public record GroupOptions(
    */
   public GroupOptions allowGaps() {
     return new GroupOptions(
-        from, concurrency, ackTimeout, maxAttempts, retryDelay, parallelism, true);
+        from, concurrency, ackTimeout, maxAttempts, retryDelay, parallelism, true, keyPrefix);
+  }
+
+  /**
+   * Returns a copy whose group receives only the messages whose {@linkplain Headers#orderingKey
+   * ordering key} begins with a prefix. A group keeps the prefix with which it was created; a
+   * member with another fails with {@code INVALID}.
+   *
+   * @param prefix at most {@value Headers#MAX_ORDERING_KEY_BYTES} bytes
+   */
+  public GroupOptions keyPrefix(String prefix) {
+    return new GroupOptions(
+        from, concurrency, ackTimeout, maxAttempts, retryDelay, parallelism, allowsGaps, prefix);
   }
 }

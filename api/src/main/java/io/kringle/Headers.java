@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * is ignored, and it reads back in lower case. A value has no control characters or line breaks.
  * All headers together have at most {@value #MAX_BYTES} bytes, counted as those of the names and
  * values in UTF-8, plus two for each header. {@value #TRACEPARENT} and {@value #TRACELINK} are not
- * counted, so a trace never makes a message fail.
+ * counted, so a trace never makes a message fail. Neither is {@value #ORDERING_KEY}.
  */
 public final class Headers {
   /** The maximum size of the headers of one message. */
@@ -44,6 +44,15 @@ public final class Headers {
    * #TRACEPARENT}. The message starts a new trace.
    */
   public static final String TRACELINK = "tracelink";
+
+  /**
+   * The key by which a consumer group orders the messages of a topic: 1 to {@value
+   * #MAX_ORDERING_KEY_BYTES} bytes.
+   */
+  public static final String ORDERING_KEY = "ordering-key";
+
+  /** The maximum size of an {@link #ORDERING_KEY} in UTF-8. */
+  public static final int MAX_ORDERING_KEY_BYTES = 512;
 
   /** The headers of the W3C trace context. */
   public static final List<String> TRACE_CONTEXT = List.of(TRACEPARENT, TRACESTATE, BAGGAGE);
@@ -77,6 +86,27 @@ public final class Headers {
    */
   public static Headers of(String name, String value) {
     return NONE.with(name, value);
+  }
+
+  /**
+   * Returns the header that gives a message an ordering key, such as {@code order/17}. A consumer
+   * group handles the messages of one key in order, one at a time.
+   *
+   * @throws IllegalArgumentException if the key is empty or too long, or has a control character
+   */
+  public static Headers orderingKey(String key) {
+    return of(ORDERING_KEY, key);
+  }
+
+  /** Rejects a prefix with which no ordering key can begin. */
+  static void checkKeyPrefix(String prefix) {
+    if (prefix.getBytes(StandardCharsets.UTF_8).length > MAX_ORDERING_KEY_BYTES
+        || FORBIDDEN.matcher(prefix).find()) {
+      throw new IllegalArgumentException(
+          "a key prefix may have up to "
+              + MAX_ORDERING_KEY_BYTES
+              + " bytes, and no control character");
+    }
   }
 
   /**
@@ -135,6 +165,12 @@ public final class Headers {
               + name
               + "' has a line break, a control character or an unpaired surrogate");
     }
+    if (name.equals(ORDERING_KEY)
+        && (value.isEmpty()
+            || value.getBytes(StandardCharsets.UTF_8).length > MAX_ORDERING_KEY_BYTES)) {
+      throw new IllegalArgumentException(
+          "an ordering key must have 1 to " + MAX_ORDERING_KEY_BYTES + " bytes");
+    }
     return isSpan(name)
         ? span(value)
             .orElseThrow(() ->
@@ -174,7 +210,7 @@ public final class Headers {
 
   private static long size(Map<String, String> headers) {
     return headers.entrySet().stream()
-        .filter(header -> !isSpan(header.getKey()))
+        .filter(header -> !isSpan(header.getKey()) && !header.getKey().equals(ORDERING_KEY))
         .mapToLong(header -> size(header.getKey(), header.getValue()))
         .sum();
   }
@@ -200,6 +236,16 @@ public final class Headers {
       addList(headers, BAGGAGE, baggage);
     }
     return changedTo(headers);
+  }
+
+  /**
+   * Returns these headers if they have an {@link #ORDERING_KEY}, and otherwise a copy with this
+   * one. A character that no header may contain becomes a question mark.
+   */
+  public Headers withDefaultOrderingKey(String key) {
+    return get(ORDERING_KEY).isPresent()
+        ? this
+        : with(ORDERING_KEY, FORBIDDEN.matcher(key).replaceAll("?"));
   }
 
   /** Returns a copy without a header. */

@@ -80,10 +80,14 @@ public interface KringleTopics {
    * before the acknowledgement is stored. The group keeps its offset even when all members have
    * left.
    *
-   * <p><b>Failures.</b> A failed message is redelivered with exponential back-off, and does not
-   * delay other messages. {@link TopicMessage#delivery} counts the deliveries. After {@link
-   * GroupOptions#maxAttempts} deliveries, the message becomes a dead letter of the group; see
-   * {@link #deadLetters}.
+   * <p><b>Order.</b> Messages with the same {@linkplain Headers#orderingKey ordering key} are
+   * handled in order, one at a time. After a failover, a key may start again from an earlier
+   * message, and then goes on in order.
+   *
+   * <p><b>Failures.</b> A failed message is redelivered with exponential back-off, and delays only
+   * the later messages of its key. {@link TopicMessage#delivery} counts the deliveries. After
+   * {@link GroupOptions#maxAttempts} deliveries, the message becomes a dead letter of the group;
+   * see {@link #deadLetters}.
    *
    * @param group the name of the group, 1 to 1 024 bytes of UTF-8
    * @param options the start position of a new group, and this member's concurrency, timeout and
@@ -219,6 +223,15 @@ public interface KringleTopics {
    * Retention#DEFAULT}.
    */
   KringleFuture<Retention> setRetention(String topic, Retention retention);
+
+  /**
+   * Moves a consumer group or durable subscription to another message, even while it runs. It then
+   * receives all messages from there on, and none before. Handlers that have begun may finish.
+   *
+   * @return empty if the consumer does not exist. The stage fails with {@code REFUSED} if another
+   *     seek intervenes
+   */
+  KringleFuture<Optional<Seek.Result>> seek(String topic, Seek seek);
 
   /**
    * Deletes a durable subscription and its committed offset, which frees its backlog. Its current

@@ -19,7 +19,9 @@ import java.util.Objects;
  * @param age the maximum age, from 1 ms to {@link #MAX_AGE}. Older messages are no longer
  *     delivered, and are deleted from disk a few minutes later
  * @param backlogBytes the quota of the backlog; at least 1. A message counts with its payload, its
- *     headers and {@value #MESSAGE_OVERHEAD} further bytes. An empty backlog takes any publish
+ *     headers and {@value #MESSAGE_OVERHEAD} further bytes. An empty backlog takes any publish.
+ *     With the default quota, publishes go on until the backlog also exceeds twice the retention,
+ *     so a consumer can replay a long history
  * @param whenFull the policy for a publish that would exceed the quota
  */
 public record Retention(int items, long bytes, Duration age, long backlogBytes, WhenFull whenFull) {

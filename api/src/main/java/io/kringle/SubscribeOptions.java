@@ -1,5 +1,7 @@
 package io.kringle;
 
+import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -24,6 +26,7 @@ import java.util.Optional;
  * @param durable the name of the durable subscription, 1 to 1 024 bytes of UTF-8; empty for a
  *     non-durable subscription
  * @param allowsGaps see {@link #allowGaps}
+ * @param keyPrefix see {@link #keyPrefix(String)}; empty for all messages
  */
 public record SubscribeOptions(
     Start from,
@@ -31,7 +34,8 @@ public record SubscribeOptions(
     int bufferMessages,
     int bufferBytes,
     Optional<String> durable,
-    boolean allowsGaps) {
+    boolean allowsGaps,
+    String keyPrefix) {
   /** The maximum sequence number of a message. */
   public static final long MAX_SEQUENCE = 1L << 60;
 
@@ -42,13 +46,19 @@ public record SubscribeOptions(
    * buffer of 64 messages or 256 KiB.
    */
   public static final SubscribeOptions DEFAULT =
-      new SubscribeOptions(new Start.Now(), WhenSlow.BLOCK, 64, 256 << 10, Optional.empty(), false);
+      new SubscribeOptions(
+          new Start.Now(), WhenSlow.BLOCK, 64, 256 << 10, Optional.empty(), false, "");
 
   /** Validates the arguments. */
   public SubscribeOptions {
     check("bufferMessages", bufferMessages, 1, MAX_MESSAGES);
     check("bufferBytes", bufferBytes, 1, Integer.MAX_VALUE);
     durable.ifPresent(SubscribeOptions::checkName);
+    Headers.checkKeyPrefix(keyPrefix);
+    if (!keyPrefix.isEmpty() && whenSlow != WhenSlow.BLOCK) {
+      throw new IllegalArgumentException(
+          "a subscription with a key prefix requires WhenSlow.BLOCK");
+    }
   }
 
   private static void checkName(String name) {
@@ -100,6 +110,18 @@ public record SubscribeOptions(
 
     /** Starts with the oldest retained message. */
     record Oldest() implements Start {}
+
+    /**
+     * Starts with the first message whose {@linkplain TopicMessage#time time} is not before the
+     * given one. A time before the oldest retained message is equivalent to {@link Oldest}, and one
+     * after the latest to {@link Now}.
+     */
+    record At(Instant time) implements Start {
+      /** Rejects null. */
+      public At {
+        Objects.requireNonNull(time, "the time is null");
+      }
+    }
   }
 
   /**
@@ -124,23 +146,25 @@ public record SubscribeOptions(
 
   /** Returns a copy with the given start position. */
   public SubscribeOptions from(Start start) {
-    return new SubscribeOptions(start, whenSlow, bufferMessages, bufferBytes, durable, allowsGaps);
+    return new SubscribeOptions(
+        start, whenSlow, bufferMessages, bufferBytes, durable, allowsGaps, keyPrefix);
   }
 
   /** Returns a copy with the given policy for a slow subscriber. */
   public SubscribeOptions whenSlow(WhenSlow policy) {
-    return new SubscribeOptions(from, policy, bufferMessages, bufferBytes, durable, allowsGaps);
+    return new SubscribeOptions(
+        from, policy, bufferMessages, bufferBytes, durable, allowsGaps, keyPrefix);
   }
 
   /** Returns a copy with the given buffer limits. */
   public SubscribeOptions buffer(int messages, int bytes) {
-    return new SubscribeOptions(from, whenSlow, messages, bytes, durable, allowsGaps);
+    return new SubscribeOptions(from, whenSlow, messages, bytes, durable, allowsGaps, keyPrefix);
   }
 
   /** Returns a copy for the durable subscription with the given name. */
   public SubscribeOptions durable(String name) {
     return new SubscribeOptions(
-        from, whenSlow, bufferMessages, bufferBytes, Optional.of(name), allowsGaps);
+        from, whenSlow, bufferMessages, bufferBytes, Optional.of(name), allowsGaps, keyPrefix);
   }
 
   /**
@@ -149,7 +173,21 @@ public record SubscribeOptions(
    * see {@link TopicHandler#missed}.
    */
   public SubscribeOptions allowGaps() {
-    return new SubscribeOptions(from, whenSlow, bufferMessages, bufferBytes, durable, true);
+    return new SubscribeOptions(
+        from, whenSlow, bufferMessages, bufferBytes, durable, true, keyPrefix);
+  }
+
+  /**
+   * Returns a copy that receives only the messages whose {@linkplain Headers#orderingKey ordering
+   * key} begins with a prefix, and no anycasts. The servers filter. A durable subscription keeps
+   * the prefix with which it was created; a subscriber with another fails with {@code INVALID}.
+   *
+   * @param prefix at most {@value Headers#MAX_ORDERING_KEY_BYTES} bytes. It requires {@link
+   *     WhenSlow#BLOCK}
+   */
+  public SubscribeOptions keyPrefix(String prefix) {
+    return new SubscribeOptions(
+        from, whenSlow, bufferMessages, bufferBytes, durable, allowsGaps, prefix);
   }
 
   /**

@@ -10,8 +10,8 @@ import java.util.Optional;
  * @param topic the name of the topic
  * @param sequence the sequence number of the message in the topic; 0 for an anycast
  * @param payload the content; the array must not be modified
- * @param delivery for a group member, 1 on the first delivery and incremented after each recorded
- *     failure; otherwise always 1
+ * @param delivery for a group member or a durable subscriber, 1 on the first delivery and
+ *     incremented after each recorded failure; otherwise always 1
  * @param time when the topic's leader received the message, to the millisecond; for an anycast,
  *     when this node did. Times need not rise with the sequence numbers
  * @param headers the headers with which it was published
@@ -52,6 +52,11 @@ public record TopicMessage(
       Instant failed,
       String worker,
       String reason) {}
+
+  /** Returns the {@linkplain Headers#orderingKey key} with which it was published. */
+  public Optional<String> orderingKey() {
+    return headers.get(Headers.ORDERING_KEY);
+  }
 
   /** Returns the payload decoded as UTF-8. Malformed input is replaced with U+FFFD. */
   public String text() {

@@ -1,6 +1,7 @@
 package io.kringle;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The messages and consumers of a topic, as returned by {@link KringleTopics#describe}. The parts
@@ -46,8 +47,11 @@ public record TopicStatus(
    * @param name the name of the subscription
    * @param offset the committed offset: all messages up to this one are acknowledged
    * @param lag the number of retained messages after the offset
+   * @param keyPrefix its filter; see {@link Group}
+   * @param stuck present while it is stuck on a message
    */
-  public record Durable(String name, long offset, long lag) {}
+  public record Durable(
+      String name, long offset, long lag, Optional<String> keyPrefix, Optional<Stuck> stuck) {}
 
   /**
    * The progress of a consumer group.
@@ -58,6 +62,27 @@ public record TopicStatus(
    * @param lag the number of retained messages that the group has not acknowledged
    * @param members the number of connected members
    * @param deadLetters the number of messages that its dead-letter topic retains
+   * @param keyPrefix its filter. The lag then counts only the matching messages, and is an estimate
+   *     if it spans over 4 MiB of the topic
+   * @param stuck the oldest message on which it is stuck
    */
-  public record Group(String name, long offset, long lag, int members, long deadLetters) {}
+  public record Group(
+      String name,
+      long offset,
+      long lag,
+      int members,
+      long deadLetters,
+      Optional<String> keyPrefix,
+      Optional<Stuck> stuck) {}
+
+  /**
+   * A message that a consumer has tried to handle for at least 20 s. In a group, it has also failed
+   * or timed out.
+   *
+   * @param sequence the number of the message
+   * @param orderingKey its {@linkplain Headers#orderingKey key}
+   * @param attempts the number of its deliveries that have failed
+   * @param error the reason for the last failure, in at most 500 characters
+   */
+  public record Stuck(long sequence, Optional<String> orderingKey, int attempts, String error) {}
 }

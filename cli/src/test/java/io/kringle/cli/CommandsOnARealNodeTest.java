@@ -296,6 +296,15 @@ class CommandsOnARealNodeTest {
   }
 
   @Test
+  void seekNamesAMissingConsumerAndATimeWithoutAZone() {
+    assertThat(run("topic", "seek", "replayed", "none", "--to", "now")).isEqualTo(Exit.NOT_FOUND);
+    assertThat(run("topic", "seek", "replayed", "none", "--to", "2027-01-05T12:00"))
+        .isEqualTo(Exit.USAGE);
+    assertThat(err.toString()).contains("a time with its zone");
+    assertThat(run("publish", "replayed", "placed", "--ordering-key", "")).isEqualTo(Exit.USAGE);
+  }
+
+  @Test
   void putWithTtlStaleGetAndScanWork() {
     assertThat(run("put", "of a kind 1", "one", "--ttl", "2h")).isEqualTo(Exit.DONE);
     assertThat(run("put", "of a kind 2", "two")).isEqualTo(Exit.DONE);

@@ -24,4 +24,13 @@ public interface RemoteSubscriber {
 
   /** Names the epoch of the following messages. The first call precedes the confirmation. */
   void entered(int epoch);
+
+  /**
+   * Names the latest seek of a group or durable subscription, or 0, before the messages that follow
+   * it.
+   */
+  void sought(long seek);
+
+  /** Reports that a filter has found no further message up to this one. */
+  void passed(long sequence);
 }

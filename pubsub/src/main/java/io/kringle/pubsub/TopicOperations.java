@@ -11,11 +11,13 @@ import io.kringle.SubscribeOptions;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.pubsub.messages.ConsumerMessage.Attempts;
 import io.kringle.replication.LedgerEpochs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -181,6 +183,12 @@ public interface TopicOperations {
       handled.accept(true);
     }
 
+    /** Reports for how long the group will not give this member's messages to another one. */
+    default void renewed(Duration lease) {}
+
+    /** Reports that the group was moved, so that an earlier success says nothing of a delivery. */
+    default void sought(long seek) {}
+
     /** Reports that the group was deleted while this member was out of reach. */
     default void ended(Failure reason) {}
 
@@ -232,6 +240,38 @@ public interface TopicOperations {
      */
     default void entered(LedgerEpochs epochs) {}
 
+    /**
+     * Returns the seek of a durable subscription that the start position follows, if it is known.
+     */
+    default OptionalLong seek() {
+      return OptionalLong.empty();
+    }
+
+    /**
+     * Names the latest seek of a durable subscription, before that is confirmed. If it is not the
+     * {@linkplain #seek known} one, the subscription starts at its committed offset.
+     */
+    default void sought(long seek) {}
+
+    /** Returns the oldest unacknowledged message of a durable subscription. */
+    default Optional<Attempts> current() {
+      return Optional.empty();
+    }
+
+    /**
+     * Reports the end of a durable subscription that a seek has moved, or that another attempt of
+     * the same client has taken over. As that client, the subscriber may subscribe again.
+     */
+    default void superseded(RemoteSubscriber.Client client, Failure reason) {
+      ended(reason);
+    }
+
+    /**
+     * Reports every few seconds how far a filter has come since the last message, unless a message
+     * is unacknowledged.
+     */
+    default void passed(long sequence) {}
+
     /** Reports missed messages, between the messages before and after the gap. */
     default void missed(MissedMessages missed) {}
 
@@ -274,6 +314,11 @@ public interface TopicOperations {
 
     /** Returns the highest sequence number that this node knows to be published. */
     long published();
+
+    /**
+     * Returns whether the subscriber has yet to get, or its filter to pass, a published message.
+     */
+    boolean isBehind();
 
     /**
      * Cancels the subscription; idempotent. When {@code done} runs, deliveries have stopped, and

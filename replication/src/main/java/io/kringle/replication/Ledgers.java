@@ -272,7 +272,24 @@ public interface Ledgers {
       String ledger, String holder, long items, long bytes, long ageMillis, Retention retention) {
     /** Whether the backlog has half of its quota. */
     public boolean isLarge() {
-      return bytes >= retention.backlogBytes() / 2;
+      return usage(0) >= 0.5;
+    }
+
+    /**
+     * Returns the fraction of its quota that the backlog has with some more bytes. Nobody has
+     * chosen the default quota, so it gives way to a longer retention: a consumer that replays the
+     * history takes no space, and must not stop the publishers.
+     */
+    public double usage(long more) {
+      double ofQuota = (double) (bytes + more) / retention.backlogBytes();
+      if (retention.backlogBytes() != Retention.DEFAULT.backlogBytes()) {
+        return ofQuota;
+      }
+      double ofItems =
+          retention.items() < Retention.UNLIMITED_ITEMS ? (double) items / retention.items() : 0;
+      double ofAge = (double) ageMillis / retention.age().toMillis();
+      double ofBytes = (double) bytes / retention.bytes();
+      return Math.min(ofQuota, Math.max(ofItems, Math.max(ofAge, ofBytes)) / 2);
     }
 
     /** Whether the holder has not advanced past an item from a day ago. */

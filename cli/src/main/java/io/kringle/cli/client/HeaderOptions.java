@@ -1,6 +1,7 @@
 package io.kringle.cli.client;
 
 import io.kringle.Headers;
+import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.HttpJson;
@@ -25,9 +26,19 @@ public final class HeaderOptions {
   private List<String> given = new ArrayList<>();
 
   public NodeRequest addTo(NodeRequest request) {
-    return given.isEmpty()
+    return addTo(request, Optional.empty());
+  }
+
+  /** Adds the headers together with an ordering key. */
+  public NodeRequest addTo(NodeRequest request, Optional<String> orderingKey) {
+    Headers own = given.isEmpty() ? Headers.NONE : parse();
+    Headers all =
+        orderingKey
+            .map(key -> ArgumentChecks.parsed(() -> own.with(Headers.ORDERING_KEY, key)))
+            .orElse(own);
+    return all.isEmpty()
         ? request
-        : request.header(MessageHeaders.FIELD, Optional.of(MessageHeaders.format(parse())));
+        : request.header(MessageHeaders.FIELD, Optional.of(MessageHeaders.format(all)));
   }
 
   private Headers parse() {

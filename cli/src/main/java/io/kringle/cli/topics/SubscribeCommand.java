@@ -42,8 +42,14 @@ public final class SubscribeCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "START",
-      description = "Start position: now, oldest or a sequence number. Default: now.")
+      description = "Start position: " + Positions.FORMS + ". Default: now.")
   private String from = "now";
+
+  @Option(
+      names = "--key-prefix",
+      paramLabel = "TEXT",
+      description = "Receive only the messages whose ordering key begins with this text.")
+  private Optional<String> keyPrefix = Optional.empty();
 
   @Option(
       names = "--durable",
@@ -86,8 +92,7 @@ public final class SubscribeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    ArgumentChecks.matches(
-        "now|oldest|[0-9]{1,19}", "--from", "now, oldest or a sequence number", from);
+    Positions.check("--from", from);
     maxAttempts.ifPresent(number -> ArgumentChecks.atLeast(1, "--max-attempts", number));
     NodeClient client = node.client();
     StreamAcknowledger acknowledger = new StreamAcknowledger(client);
@@ -99,6 +104,7 @@ public final class SubscribeCommand implements Callable<Integer> {
     return client
         .get(TopicPaths.TOPIC, topic)
         .param("from", from)
+        .param("key-prefix", keyPrefix)
         .param("durable", durable)
         .param("group", Optional.of(group).filter(name -> !name.isEmpty()))
         .param("max-attempts", maxAttempts)
@@ -119,7 +125,7 @@ public final class SubscribeCommand implements Callable<Integer> {
       if (lastId.isPresent() && !event.id().isEmpty()) {
         Terminal.note("kringle: reconnected; resuming after message " + sequence(event));
       }
-    } else if (node.json()) {
+    } else if (node.json() && !event.type().equals("position")) {
       node.printValue(event.bytes(), json -> describe(event, json));
     } else {
       printText(event);
@@ -152,7 +158,7 @@ public final class SubscribeCommand implements Callable<Integer> {
             "kringle: missed %d messages starting at number %d: they are no longer retained"
                 .formatted(gap.missed(), gap.from()));
       }
-      default -> {} // Sent by a newer node.
+      default -> {} // A position, or an event of a newer node.
     }
   }
 }

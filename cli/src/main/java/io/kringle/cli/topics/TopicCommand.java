@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
 /** Lists, describes, configures and deletes topics. */
 @Command(
     name = "topic",
-    description = "List and delete topics; manage retention and dead letters.",
-    subcommands = {TopicCommand.Retain.class, TopicCommand.DeadLetters.class})
+    description = "List and delete topics; manage retention, consumers and dead letters.",
+    subcommands = {TopicCommand.Retain.class, TopicCommand.DeadLetters.class, SeekCommand.class})
 public final class TopicCommand {
   @Command(
       name = "retain",

@@ -39,10 +39,15 @@ public final class TopicCommands {
               description =
                   "An ASCII idempotency key. For at least two minutes, a repeat with this key is"
                       + " not stored again, and another message with it fails.")
-          Optional<String> key) {
+          Optional<String> key,
+      @Option(
+              names = "--ordering-key",
+              paramLabel = "KEY",
+              description = "A consumer group handles the messages of one key in order.")
+          Optional<String> orderingKey) {
     node.print(
         headers
-            .addTo(node.client().post(TopicPaths.TOPIC, topic))
+            .addTo(node.client().post(TopicPaths.TOPIC, topic), orderingKey)
             .idempotencyKey(key)
             .body(message),
         PublishResult.class,

@@ -6,6 +6,7 @@ import io.kringle.TopicStatus;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.LongStream;
 
@@ -50,13 +51,39 @@ final class TopicFormatter {
     }
     TextTable table = new TextTable("CONSUMER", "KIND", "OFFSET", "LAG", "MEMBERS", "DEAD LETTERS");
     for (TopicStatus.Durable each : topic.durables()) {
-      table.add(each.name(), "durable", each.offset(), each.lag(), "-", "-");
+      table.add(
+          each.name(), kind("durable", each.keyPrefix()), each.offset(), each.lag(), "-", "-");
     }
     for (TopicStatus.Group each : topic.groups()) {
       table.add(
-          each.name(), "group", each.offset(), each.lag(), each.members(), each.deadLetters());
+          each.name(),
+          kind("group", each.keyPrefix()),
+          each.offset(),
+          each.lag(),
+          each.members(),
+          each.deadLetters());
     }
-    return summary + "\n\n" + table + (topic.partial() ? "\nfurther consumers are not shown" : "");
+    StringBuilder text = new StringBuilder(summary).append("\n\n").append(table);
+    text.append(topic.partial() ? "\nfurther consumers are not shown" : "");
+    topic
+        .durables()
+        .forEach(each -> each.stuck().ifPresent(at -> text.append(stuck(each.name(), at))));
+    topic
+        .groups()
+        .forEach(each -> each.stuck().ifPresent(at -> text.append(stuck(each.name(), at))));
+    return text.toString();
+  }
+
+  private static String kind(String kind, Optional<String> keyPrefix) {
+    return kind + keyPrefix.map(prefix -> " for " + prefix + "*").orElse("");
+  }
+
+  private static String stuck(String consumer, TopicStatus.Stuck message) {
+    return "\n"
+        + TerminalEscapes.field("stuck", consumer + ", on message " + message.sequence())
+        + TerminalEscapes.field("key", message.orderingKey().orElse(""))
+        + TerminalEscapes.field("failed attempts", Integer.toString(message.attempts()))
+        + TerminalEscapes.field("last error", message.error());
   }
 
   static String retention(Retention limits) {

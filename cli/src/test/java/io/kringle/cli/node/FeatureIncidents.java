@@ -10,6 +10,8 @@ import io.kringle.KringleQueue;
 import io.kringle.KringleTopics;
 import io.kringle.NonRetryableException;
 import io.kringle.Retention;
+import io.kringle.Seek;
+import io.kringle.SubscribeOptions;
 import io.kringle.TaskOptions;
 import io.kringle.common.LostWork;
 import io.kringle.common.access.Grant;
@@ -104,6 +106,17 @@ final class FeatureIncidents {
     topics.publish("orders", "order").await();
     incident.appears();
     topics.delete(topics.deadLetterTopic("orders", "billing")).await();
+    incident.ends();
+  }
+
+  static void consumerIsStuck(Incident incident) {
+    KringleTopics topics = incident.start(3).node(0).topics();
+    topics
+        .subscribe("orders", message -> fail(), SubscribeOptions.DEFAULT.durable("audit"))
+        .await();
+    topics.publish("orders", "placed").await();
+    incident.appears();
+    topics.seek("orders", Seek.subscription("audit", new SubscribeOptions.Start.Now())).await();
     incident.ends();
   }
 

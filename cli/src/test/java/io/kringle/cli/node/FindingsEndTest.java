@@ -96,6 +96,7 @@ final class FindingsEndTest {
       case TOKEN_FILE -> seenBy("NodeSecurityTest", "anUnusableTokenFileIsReportedUntilItIsMended");
       case TOKEN_NEAR_SHARE -> simulated(RingIncidents::tokenFillsTheMemory);
       case TOO_FEW_REPLICAS -> simulated(RingIncidents::ringHasTwoMembers);
+      case CONSUMER_STUCK -> simulated(FeatureIncidents::consumerIsStuck);
       case TOPIC_BACKLOG -> simulated(FeatureIncidents::consumerIsAway);
       case UNEVEN_SHARES -> command("`kringle rebalance --apply`");
       case WORK_LOSES_PROCESSES -> simulated(FeatureIncidents::taskEndsItsWorkers);

@@ -63,8 +63,8 @@ function parse(text) {
     Number.isInteger(value) && !Number.isSafeInteger(value) ? (context?.source ?? value) : value);
 }
 
-async function send(method, url, { query, json, body, signal, token = sessionStorage.getItem(TOKEN) }) {
-  const headers = { 'Kringle-Request': '1' };
+async function send(method, url, { query, json, body, headers: more, signal, token = sessionStorage.getItem(TOKEN) }) {
+  const headers = { ...more, 'Kringle-Request': '1' };
   if (token) headers.Authorization = `Bearer ${token}`;
   if (json) headers['Content-Type'] = 'application/json';
   let response;

@@ -76,7 +76,7 @@ final class EntityHeadersTest extends HeadersRing {
             entry("message", HEADERS),
             entry("task", HEADERS),
             entry("timer", HEADERS.inNewTrace()),
-            entry("news", Headers.of("own", "1")));
+            entry("news", Headers.orderingKey("other").with("own", "1")));
   }
 
   /** Registers a type whose command "start" has an effect of many items of each kind. */
@@ -106,6 +106,11 @@ final class EntityHeadersTest extends HeadersRing {
                 }));
   }
 
+  private static Headers inherited(TopicMessage message) {
+    assertThat(message.orderingKey()).isPresent();
+    return message.headers().without(Headers.ORDERING_KEY);
+  }
+
   private void tell(String key, String command, Headers headers) {
     app.entities()
         .of(RELAY)
@@ -130,7 +135,7 @@ final class EntityHeadersTest extends HeadersRing {
     tell("one", "forward", FULL);
     ring.run(MINUTE.multipliedBy(2));
 
-    assertThat(news).extracting(TopicMessage::headers).hasSize(ITEMS).containsOnly(FULL);
+    assertThat(news).extracting(EntityHeadersTest::inherited).hasSize(ITEMS).containsOnly(FULL);
     assertThat(messages).hasSize(ITEMS).containsOnly(FULL);
     assertThat(timers).hasSize(ITEMS).containsOnly(FULL.inNewTrace());
   }
@@ -150,9 +155,9 @@ final class EntityHeadersTest extends HeadersRing {
     ring.run(MINUTE.multipliedBy(2));
 
     assertThat(news).hasSize(2 * ITEMS);
-    assertThat(news.subList(0, ITEMS)).extracting(TopicMessage::headers).containsOnly(FULL);
+    assertThat(news.subList(0, ITEMS)).extracting(EntityHeadersTest::inherited).containsOnly(FULL);
     assertThat(news.subList(ITEMS, 2 * ITEMS))
-        .extracting(TopicMessage::headers)
+        .extracting(EntityHeadersTest::inherited)
         .containsOnly(heavy);
     assertThat(timers).hasSize(ITEMS).containsOnly(heavy.inNewTrace());
   }

@@ -18,6 +18,7 @@ import io.kringle.spi.ClientFailureException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,8 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
   private static final EndedJson STALLED =
       new EndedJson("the client has acknowledged nothing within ack-timeout", true);
 
+  private static final EndedJson MOVED = new EndedJson("the subscription was moved", true);
+
   /** A stream with more bytes in its queue declines anycasts. */
   private static final long MAX_QUEUED_BYTES = 4 << 20;
 
@@ -50,6 +53,7 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
 
   private volatile boolean isStalled;
   private volatile int epoch;
+  private volatile OptionalLong seek = OptionalLong.empty();
 
   /** Whether the timeout of a message is running. Guarded by this. */
   private boolean isTiming;
@@ -57,8 +61,8 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
   EventSubscriber(TopicJson.Accepted anycastReply, SubscriptionQuery options, int buffer) {
     this.anycastReply = anycastReply;
     this.options = options;
-    // Each buffered message may come with a notice; the first and the last event need a slot too.
-    events = new EventQueue(2 * buffer + 2);
+    // Each buffered message may come with a notice; a position and the last events need a slot too.
+    events = new EventQueue(2 * buffer + 3);
     unacknowledged = new UnacknowledgedMessages(2 * buffer);
   }
 
@@ -109,7 +113,7 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
   /** No message is to blame. */
   @Override
   public void retire(EndedJson reason) {
-    left.complete(null);
+    leave();
     events.end(reason);
   }
 
@@ -122,7 +126,15 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
           .oldest()
           .ifPresent(oldest -> oldest.completeExceptionally(UnfinishedException.lost(reason)));
     }
+    leave();
+  }
+
+  /** A member that leaves keeps each ordering key until the handling of its message has ended. */
+  private void leave() {
     left.complete(null);
+    if (options.group().isPresent()) {
+      unacknowledged.failAll(UnfinishedException.notStarted("the stream has ended"));
+    }
   }
 
   @Override
@@ -147,6 +159,28 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
     epoch = next;
   }
 
+  /** On the stream of a durable subscription, an earlier acknowledgement would cover a repeat. */
+  @Override
+  public void sought(long latest) {
+    if (options.group().isPresent()) {
+      unacknowledged.forgetLate();
+    } else if (options.isAcknowledged() && seek.orElse(latest) != latest) {
+      retire(MOVED);
+    } else {
+      seek = OptionalLong.of(latest);
+    }
+  }
+
+  /** Without it, a client with a rare key would resume from beyond the retention. */
+  @Override
+  public void passed(long sequence) {
+    if (!options.isAcknowledged() && events.bytes() == 0) {
+      put(
+          QueuedEvent.of(
+              QueuedEvent.json(idOf(sequence).text(), "position", new TopicJson.Position())));
+    }
+  }
+
   /** A client that acknowledges resumes at the stored offset, and needs the number alone. */
   EventId idOf(long sequence) {
     return new EventId(sequence, options.isAcknowledged() ? 0 : epoch);
@@ -158,7 +192,10 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
   }
 
   private QueuedEvent event(TopicMessage message) {
-    String delivery = options.group().isPresent() ? "delivery: " + message.delivery() + "\n" : "";
+    boolean isCounted = options.group().isPresent() || message.delivery() > 1;
+    String delivery = isCounted ? "delivery: " + message.delivery() + "\n" : "";
+    String seekField =
+        seek.orElse(0) == 0 ? "" : "seek: " + Long.toHexString(seek.getAsLong()) + "\n";
     EventId id = idOf(message.sequence());
     String epochField = id.epoch() == epoch ? "" : "epoch: " + epoch + "\n";
     return QueuedEvent.payload(
@@ -167,6 +204,7 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
                 + id.text()
                 + "\n"
                 + epochField
+                + seekField
                 + delivery
                 + "time: "
                 + message.time()
@@ -205,6 +243,9 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
       if (options.group().isPresent()) {
         timeOldest();
       }
+    }
+    if (left.isDone()) {
+      leave();
     }
     return acknowledged;
   }

@@ -42,6 +42,7 @@ record SubscriptionQuery(
   static final List<Parameter> PARAMETERS =
       List.of(
           text("from"),
+          text("key-prefix"),
           text("durable"),
           text("subscriber"),
           text("group"),
@@ -90,11 +91,17 @@ record SubscriptionQuery(
         request.header("Last-Event-ID").filter(id -> !isAcknowledged).map(EventId::parse);
     boolean isReconnecting = request.header("Last-Event-ID").isPresent();
     Start start =
-        lastId.<Start>map(id -> new Start.Resume(id.sequence())).orElseGet(() -> from(query));
+        lastId
+            .<Start>map(id -> new Start.Resume(id.sequence()))
+            .orElseGet(() -> position(query, "from").orElseGet(Start.Now::new));
     boolean acceptsAnycasts =
         query.choice("accept", "anycast", Map.of("anycast", true)).orElse(false);
+    if (acceptsAnycasts && query.text("key-prefix").isPresent()) {
+      throw badRequest("a subscriber with 'key-prefix' cannot accept anycasts");
+    }
     return validated(() -> {
-      SubscribeOptions options = SubscribeOptions.DEFAULT.from(start);
+      SubscribeOptions options =
+          SubscribeOptions.DEFAULT.from(start).keyPrefix(query.text("key-prefix").orElse(""));
       return new SubscriptionQuery(
           durable.map(options::durable).orElse(options),
           group,
@@ -118,6 +125,7 @@ record SubscriptionQuery(
     int buffer = request.settings().eventBuffer();
     return defaults
         .from(start)
+        .keyPrefix(query.text("key-prefix").orElse(""))
         .concurrency(
             query
                 .count("concurrency", Math.min(GroupOptions.MAX_CONCURRENCY, buffer))
@@ -133,12 +141,18 @@ record SubscriptionQuery(
         .maxAttempts(query.count("max-attempts").orElse(defaults.maxAttempts()));
   }
 
-  private static Start from(Parameters query) {
-    String text = query.text("from").orElse("now");
-    return switch (text) {
-      case "now" -> new Start.Now();
-      case "oldest" -> new Start.Oldest();
-      default -> validated(() -> new Start.After(Parameters.number("from", text, 1) - 1));
-    };
+  /** Parses a parameter that names a message: by number, by time, as the oldest or as the next. */
+  static Optional<Start> position(Parameters query, String name) {
+    return query
+        .text(name)
+        .map(text ->
+            switch (text) {
+              case "now" -> new Start.Now();
+              case "oldest" -> new Start.Oldest();
+              default ->
+                  text.indexOf('-') > 0
+                      ? new Start.At(query.instant(name).orElseThrow())
+                      : validated(() -> new Start.After(Parameters.number(name, text, 1) - 1));
+            });
   }
 }

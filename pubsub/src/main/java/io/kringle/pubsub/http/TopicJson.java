@@ -29,6 +29,9 @@ public final class TopicJson {
    */
   public record Ended(@JsonUnwrapped EndedJson ended, Optional<Long> missed, Optional<Long> from) {}
 
+  /** The data of a {@code position} event, which is there for its id. */
+  public record Position() {}
+
   /** The request of a batch of messages. */
   public record Batch(@JsonProperty(required = true) List<NewMessage> messages) {}
 

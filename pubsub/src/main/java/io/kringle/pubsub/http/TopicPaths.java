@@ -8,6 +8,7 @@ public final class TopicPaths {
   public static final String BATCH = TOPIC + "/batch";
   public static final String ANYCAST = TOPIC + "/anycast";
   public static final String RETENTION = TOPIC + "/retention";
+  public static final String SEEK = TOPIC + "/seek";
   public static final String DURABLE = TOPIC + "/durable/{name...}";
   public static final String GROUP = TOPIC + "/groups/{group}";
   public static final String DEAD_LETTERS = GROUP + "/dead-letters";

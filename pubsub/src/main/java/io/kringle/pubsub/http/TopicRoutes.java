@@ -28,6 +28,8 @@ import io.kringle.KringleTopics;
 import io.kringle.ManycastReplies;
 import io.kringle.PublishResult;
 import io.kringle.Retention;
+import io.kringle.Seek;
+import io.kringle.SubscribeOptions.Start;
 import io.kringle.TopicMessage;
 import io.kringle.TopicPage;
 import io.kringle.TopicStatus;
@@ -77,6 +79,8 @@ public final class TopicRoutes implements RouteProvider {
           Body.TEXT,
           "missed",
           Body.json(TopicJson.Missed.class),
+          "position",
+          Body.json(TopicJson.Position.class),
           "ended",
           Body.json(TopicJson.Ended.class));
 
@@ -166,6 +170,11 @@ public final class TopicRoutes implements RouteProvider {
             .parameters(RetentionQuery.PARAMETERS)
             .returns(Retention.class)
             .to(TopicRoutes::setRetention),
+        post("seek", TopicPaths.SEEK, ADMIN, "[rewinds](#seeking) a consumer, or lets it skip")
+            .parameters(text("group"), text("durable"), text("to").required(), flag("dry-run"))
+            .statuses(200, 404, 409)
+            .returns(Seek.Result.class)
+            .to(TopicRoutes::seek),
         delete("deleteSubscription", TopicPaths.DURABLE, ADMIN, "deletes a durable subscription")
             .statuses(204, 404)
             .to(TopicRoutes::deleteSubscription),
@@ -251,6 +260,24 @@ public final class TopicRoutes implements RouteProvider {
             .after(topics.describe(topic))
             .thenApply(status -> status.map(TopicStatus::retention).orElse(Retention.DEFAULT))
             .thenCompose(current -> topics.setRetention(topic, wanted.appliedTo(current))));
+  }
+
+  private static CompletionStage<Response> seek(Request request, String topic) {
+    Parameters query = request.query();
+    Optional<String> group = query.text("group");
+    Optional<String> durable = query.text("durable");
+    if (group.isPresent() == durable.isPresent()) {
+      throw badRequest("specify either the parameter 'group' or 'durable'");
+    }
+    String name = group.orElseGet(durable::orElseThrow);
+    Start to =
+        SubscriptionQuery.position(query, "to")
+            .orElseThrow(() -> badRequest("specify ?to= with now, oldest, a number or a time"));
+    Seek seek = new Seek(name, group.isPresent(), to, query.flag("dry-run"));
+    return okOr404(
+        ProblemException.conflicting(request.node().topics().seek(topic, seek)),
+        "'%s' has no %s '%s'"
+            .formatted(topic, seek.isGroup() ? "consumer group" : "durable subscription", name));
   }
 
   private static CompletionStage<Response> deleteSubscription(

@@ -2,6 +2,7 @@ package io.kringle.pubsub.http;
 
 import io.kringle.common.BoundedMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -47,6 +48,11 @@ final class UnacknowledgedMessages {
     return acknowledged;
   }
 
+  /** Lets no earlier acknowledgement cover a message that is added from now on. */
+  synchronized void forgetLate() {
+    late.clear();
+  }
+
   /** Returns the future from {@link #add}, unless it has completed. */
   synchronized Optional<CompletableFuture<Void>> pending(long sequence) {
     return Optional.ofNullable(waiting.get(sequence)).filter(earlier -> !earlier.isDone());
@@ -71,6 +77,15 @@ final class UnacknowledgedMessages {
   boolean fail(long sequence, RuntimeException reason) {
     acknowledgements.incrementAndGet();
     return takeOne(sequence).values().stream().anyMatch(one -> one.completeExceptionally(reason));
+  }
+
+  /** Withdraws all messages. */
+  void failAll(RuntimeException reason) {
+    List<CompletableFuture<Void>> all;
+    synchronized (this) {
+      all = List.copyOf(waiting.values());
+    }
+    all.forEach(each -> each.completeExceptionally(reason));
   }
 
   /** Acknowledges a message and all that were sent before it; returns how many were waiting. */

@@ -1,5 +1,6 @@
 package io.kringle.pubsub.messages;
 
+import io.kringle.Headers;
 import io.kringle.Names;
 import io.kringle.common.Ranges;
 import io.kringle.pubsub.GroupName;
@@ -43,16 +44,27 @@ public sealed interface ConsumerMessage extends Message {
    * @param isQuiet whether no message of a group is in flight, and none will be before the next
    *     commit
    * @param epoch the topic's epoch, to which all numbers refer
+   * @param parking present while a group has parked keys. {@code low} then precedes their messages
+   *     and {@code done} is empty, so a node that ignores this repeats messages, but skips none
+   * @param seek the number of the latest {@link SeekConsumer} that has set the offset, or 0
+   * @param keyPrefix the consumer's filter; empty if it has none
    */
   record CommittedOffset(
-      long low, List<Long> done, List<FailedMessage> aside, boolean isQuiet, int epoch)
+      long low,
+      List<Long> done,
+      List<FailedMessage> aside,
+      boolean isQuiet,
+      int epoch,
+      @Added Optional<Parking> parking,
+      @Added long seek,
+      @Added String keyPrefix)
       implements ConsumerMessage {
     public static final String KEY = "offset";
 
     /** The maximum distance of a message that a group delivers from {@link #low}. */
     public static final int WINDOW = 1_024;
 
-    /** The maximum number of failed messages that are set aside so that others can proceed. */
+    /** The maximum number of failed messages and parked keys that others can pass. */
     public static final int MAX_ASIDE = 256;
 
     public CommittedOffset {
@@ -62,20 +74,129 @@ public sealed interface ConsumerMessage extends Message {
       Ranges.notNegative("epoch", epoch);
     }
 
+    public CommittedOffset(
+        long low, List<Long> done, List<FailedMessage> aside, boolean isQuiet, int epoch) {
+      this(low, done, aside, isQuiet, epoch, Optional.empty(), 0, "");
+    }
+
+    /** Returns a copy that follows a seek and a filter. */
+    public CommittedOffset following(long latestSeek, String prefix) {
+      return new CommittedOffset(low, done, aside, isQuiet, epoch, parking, latestSeek, prefix);
+    }
+
+    /** Returns this offset, which has passed the messages of these keys, in the stored form. */
+    public CommittedOffset with(List<ParkedKey> keys) {
+      if (keys.isEmpty()) {
+        return this;
+      }
+      long before =
+          keys.stream().mapToLong(key -> key.first().sequence() - 1).reduce(low, Math::min);
+      return new CommittedOffset(
+          before,
+          List.of(),
+          aside,
+          isQuiet,
+          epoch,
+          Optional.of(new Parking(low, done, keys)),
+          seek,
+          keyPrefix);
+    }
+
+    /** Returns the offset of all but the {@link #parkedKeys}. */
+    public CommittedOffset passed() {
+      return parking
+          .map(it ->
+              new CommittedOffset(it.low(), it.done(), aside, isQuiet, epoch)
+                  .following(seek, keyPrefix))
+          .orElse(this);
+    }
+
+    public List<ParkedKey> parkedKeys() {
+      return parking.map(Parking::keys).orElse(List.of());
+    }
+
     /** Returns the number up to which no message will be delivered again. */
     public long settled() {
       return aside.stream().mapToLong(message -> message.sequence() - 1).reduce(low, Math::min);
     }
 
+    /**
+     * Counts the unacknowledged messages in a range. Those of a parked key are taken to be spread
+     * evenly, except that a range with its first one counts at least that.
+     *
+     * @param later the number of the consumer's messages in the range after {@link #passedUpTo}
+     */
+    public long unacknowledged(long first, long last, long later) {
+      if (first > last) {
+        return 0;
+      }
+      CommittedOffset passed = passed();
+      long parked =
+          parkedKeys().stream()
+              .mapToLong(key -> key.countFrom(first) - key.countFrom(last + 1))
+              .sum();
+      long acknowledged =
+          passed.done.stream().filter(each -> each >= first && each <= last).count();
+      long retried =
+          aside.stream()
+              .filter(
+                  each -> each.sequence() >= first && each.sequence() <= Math.min(last, passed.low))
+              .count();
+      return Math.max(0, later - acknowledged) + retried + parked;
+    }
+
+    /** Returns the number up to which all messages are acknowledged, set aside or parked. */
+    public long passedUpTo() {
+      return parking.map(Parking::low).orElse(low);
+    }
+
     /** Returns this offset in the topic's latest epoch, without the numbers that were reused. */
     public CommittedOffset in(LedgerEpochs epochs) {
       long kept = epochs.lastKeptOf(epoch);
+      CommittedOffset passed = passed();
       return new CommittedOffset(
-          Math.min(low, kept),
-          done.stream().filter(sequence -> sequence <= kept).toList(),
-          aside.stream().filter(message -> message.sequence() <= kept).toList(),
-          isQuiet,
-          epochs.current());
+              Math.min(passed.low, kept),
+              passed.done.stream().filter(sequence -> sequence <= kept).toList(),
+              aside.stream().filter(message -> message.sequence() <= kept).toList(),
+              isQuiet,
+              epochs.current())
+          .following(seek, keyPrefix)
+          .with(
+              parkedKeys().stream()
+                  .filter(key -> key.first().sequence() <= kept)
+                  .map(key ->
+                      new ParkedKey(
+                          key.key(), key.first(), Math.min(key.last(), kept), key.count()))
+                  .toList());
+    }
+  }
+
+  /** A group's offset as if the messages of its parked keys were acknowledged, and those keys. */
+  record Parking(long low, List<Long> done, List<ParkedKey> keys) {
+    public Parking {
+      Ranges.notNegative("an offset", low);
+      done = List.copyOf(Ranges.atMost("done", CommittedOffset.WINDOW, done));
+      keys = List.copyOf(Ranges.atMost("keys", CommittedOffset.MAX_ASIDE, keys));
+    }
+  }
+
+  /**
+   * An ordering key whose messages from {@code first} to {@code last} are unacknowledged, although
+   * the offset has passed them. {@code first} may be a message of another key, without failures.
+   *
+   * @param key a hash of the key
+   * @param count the number of its messages among them
+   */
+  record ParkedKey(long key, FailedMessage first, long last, long count) {
+    public ParkedKey {
+      Ranges.within("the first parked message", first.sequence(), 1, Ranges.MAX_NUMBER);
+      Ranges.number("the last parked message", last);
+      Ranges.number("count", count);
+    }
+
+    private long countFrom(long sequence) {
+      double share = (double) (last + 1 - sequence) / Math.max(1, last + 1 - first.sequence());
+      return (long) (count * Math.clamp(share, 0, 1));
     }
   }
 
@@ -140,14 +261,24 @@ public sealed interface ConsumerMessage extends Message {
    * @param replaces the holder that a new subscriber has seen, or {@link #NOBODY}; after the
    *     takeover, the subscriber itself
    * @param epoch the topic's epoch, to which the offset refers
+   * @param current the oldest message that the subscriber has and has not acknowledged
    */
   record Commit(
-      String topic, String name, Peer node, long subscriber, long replaces, long offset, int epoch)
+      String topic,
+      String name,
+      Peer node,
+      long subscriber,
+      long replaces,
+      long offset,
+      int epoch,
+      @Added Optional<Attempts> current,
+      @Added String keyPrefix)
       implements ConsumerMessage, LeaderRequest<CommitResult> {
     public Commit {
       Names.check(topic);
       Names.check(name);
       Ranges.atLeast("subscriber", 1, subscriber);
+      FilterMessage.checkPrefix(keyPrefix);
       Ranges.number("offset", offset);
       Ranges.notNegative("epoch", epoch);
     }
@@ -156,6 +287,52 @@ public sealed interface ConsumerMessage extends Message {
       return new IndexEntry(IndexMessage.Kind.DURABLE, topic, name);
     }
   }
+
+  /**
+   * What a consumer has made of an unacknowledged message so far.
+   *
+   * @param key its ordering key; empty if it has none
+   * @param error the reason for the last failure; empty if that is unknown
+   */
+  record Attempts(long sequence, String key, int failures, String error) {
+    public Attempts {
+      Ranges.number("a message", sequence);
+      key = Ranges.cut(key, Headers.MAX_ORDERING_KEY_BYTES);
+      Ranges.count("failures", failures);
+      error = Ranges.cut(error, LastFailure.MAX_REASON_LENGTH);
+    }
+  }
+
+  /**
+   * Sets the offset of a consumer. It has no effect unless the offset follows the seek {@code
+   * previous}, so a late copy undoes nothing.
+   *
+   * @param seek a random number other than 0
+   * @param after the last message that the consumer is not to receive
+   * @param epoch the topic's epoch, to which that number refers
+   */
+  record SeekConsumer(IndexEntry consumer, long previous, long seek, long after, int epoch)
+      implements ConsumerMessage, LeaderRequest<ConsumerSought> {
+    public SeekConsumer {
+      Ranges.number("after", after);
+      Ranges.notNegative("epoch", epoch);
+    }
+  }
+
+  /** The response to {@link SeekConsumer}: the new offset; empty if the consumer does not exist. */
+  record ConsumerSought(Optional<Long> after) implements ConsumerMessage {}
+
+  /** Asks how many of the messages after one, and up to another, match a consumer's filter. */
+  record CountMatches(IndexEntry consumer, long after, long upTo)
+      implements ConsumerMessage, LeaderRequest<MatchCount> {
+    public CountMatches {
+      Ranges.number("after", after);
+      Ranges.number("upTo", upTo);
+    }
+  }
+
+  /** The response to {@link CountMatches}, which is an estimate for a long range. */
+  record MatchCount(long count) implements ConsumerMessage {}
 
   /** Names the holder after a {@link Commit}, which has succeeded if that is its subscriber. */
   record CommitResult(long holder) implements ConsumerMessage {}
@@ -171,8 +348,10 @@ public sealed interface ConsumerMessage extends Message {
    * @param holder the subscriber of a durable subscription, the number of its tombstone, or {@link
    *     #NOBODY}
    * @param members the number of members of a group
+   * @param stuck the message on which the consumer is stuck
    */
-  record ConsumerState(Optional<CommittedOffset> offset, long holder, int members)
+  record ConsumerState(
+      Optional<CommittedOffset> offset, long holder, int members, @Added Optional<Attempts> stuck)
       implements ConsumerMessage {
     public ConsumerState {
       Ranges.count("members", members);

@@ -22,7 +22,8 @@ public sealed interface GroupMessage extends Message {
    * @param profile present if the node is a client
    * @param member the member's number on its node
    * @param serial rises with each report of the member, so that a copy is not applied again
-   * @param startAfter the offset for a new group, {@link #FROM_NOW} or {@link #FROM_OLDEST}
+   * @param startAfter the offset for a new group, {@link StartNumbers#NOW} or {@link
+   *     StartNumbers#OLDEST}
    * @param replaces the number of the deletion that a new member has seen, if any
    * @param concurrency 0 while the member is stuck
    * @param leaving whether the member is leaving and returns its messages
@@ -32,9 +33,13 @@ public sealed interface GroupMessage extends Message {
    * @param done the acknowledgements that are not known to be committed
    * @param returned the messages that the member could not handle
    * @param declined the messages that it gives back without a failed attempt
-   * @param reasons why those of them have failed that had their last attempt
+   * @param reasons why they have failed
    * @param attempts the maximum number of deliveries of a message
    * @param pauseMillis the mean delay after the first failure
+   * @param dispatcher the number of the dispatcher that has delivered all listed messages with an
+   *     ordering key; 0 if the member knows none
+   * @param busyKeys the hashes of the keys whose messages it still handles for earlier dispatchers
+   * @param keyPrefix the group's filter
    */
   record MemberReport(
       GroupName name,
@@ -55,14 +60,11 @@ public sealed interface GroupMessage extends Message {
       List<Long> declined,
       List<FailureReason> reasons,
       int attempts,
-      long pauseMillis)
+      long pauseMillis,
+      @Added long dispatcher,
+      @Added List<Long> busyKeys,
+      @Added String keyPrefix)
       implements GroupMessage, LeaderRequest<ReportAck> {
-    /** Starts a new group with the next published message. */
-    public static final long FROM_NOW = -1;
-
-    /** Starts a new group with the oldest retained message. */
-    public static final long FROM_OLDEST = -2;
-
     /** Further failures wait for the next report. */
     public static final int MAX_REASONS = 128;
 
@@ -70,7 +72,7 @@ public sealed interface GroupMessage extends Message {
     private static final int MAX_NUMBERS = 1 << 16;
 
     public MemberReport {
-      Ranges.within("startAfter", startAfter, FROM_OLDEST, Ranges.MAX_NUMBER);
+      Ranges.within("startAfter", startAfter, StartNumbers.OLDEST, Ranges.MAX_NUMBER);
       Ranges.within("concurrency", concurrency, 0, GroupOptions.MAX_CONCURRENCY);
       Ranges.millis("ackTimeoutMillis", ackTimeoutMillis);
       Ranges.notNegative("epoch", epoch);
@@ -82,6 +84,8 @@ public sealed interface GroupMessage extends Message {
       reasons = Ranges.atMost("reasons", MAX_REASONS, reasons);
       Ranges.within("attempts", attempts, 1, GroupOptions.MAX_ATTEMPTS);
       Ranges.millis("pauseMillis", pauseMillis);
+      FilterMessage.checkPrefix(keyPrefix);
+      busyKeys = Ranges.atMost("busyKeys", MAX_NUMBERS, busyKeys);
     }
 
     public Id collection() {
@@ -118,8 +122,15 @@ public sealed interface GroupMessage extends Message {
    *
    * @param deletion unless it is {@link ConsumerMessage#NOBODY}, the group has been deleted and the
    *     report has had no effect
+   * @param dispatcher the dispatcher's random number; 0 if it has none. A report that names another
+   *     has had no effect
+   * @param hasRevoked whether a message that waits for the member's handler is no longer its own
+   * @param seek the {@linkplain ConsumerMessage.CommittedOffset#seek seek} that the dispatcher
+   *     follows
    */
-  record ReportAck(long deletion) implements GroupMessage {}
+  record ReportAck(
+      long deletion, @Added long dispatcher, @Added boolean hasRevoked, @Added long seek)
+      implements GroupMessage {}
 
   /**
    * Tells a member of messages that its group will not receive. The response is a {@link
@@ -138,9 +149,19 @@ public sealed interface GroupMessage extends Message {
    * @param message the message, or its manifest if it is chunked
    * @param epochs the topic's epochs; the message has its number in the latest
    * @param delivery one more than the number of failed deliveries
+   * @param dispatcher as in {@link ReportAck}
+   * @param key the hash of its ordering key; 0 if it has none
+   * @param seek as in {@link ReportAck}
    */
   record Deliver(
-      GroupName name, long member, NumberedMessage message, LedgerEpochs epochs, int delivery)
+      GroupName name,
+      long member,
+      NumberedMessage message,
+      LedgerEpochs epochs,
+      int delivery,
+      @Added long dispatcher,
+      @Added long key,
+      @Added long seek)
       implements GroupMessage {
     public Deliver {
       Ranges.within("delivery", delivery, 1, Integer.MAX_VALUE);
@@ -151,7 +172,8 @@ public sealed interface GroupMessage extends Message {
    * Tells the dispatcher of acknowledgements while the member's report waits for a commit, so that
    * it can deliver further messages. It may be lost, since the next report repeats them.
    */
-  record Handled(GroupName name, long member, int epoch, List<Long> sequences)
+  record Handled(
+      GroupName name, long member, int epoch, List<Long> sequences, @Added long dispatcher)
       implements GroupMessage {
     public Handled {
       sequences = MemberReport.numbers("sequences", sequences);

@@ -5,7 +5,7 @@ import io.kringle.ring.Schema;
 
 /**
  * Assigns the ids that identify publish/subscribe message types on the wire: 200 to 249, 453, 454,
- * and 464 to 468.
+ * 464 to 468, and 1020 to 1039.
  */
 public final class TopicWireNumbers {
   private TopicWireNumbers() {}
@@ -69,6 +69,21 @@ public final class TopicWireNumbers {
         .addCarried(465, GroupMessage.GapNotice.class)
         .add(466, TreeMessage.Crowded.class)
         .add(467, TreeMessage.NoRoom.class)
-        .add(468, GroupMessage.Handled.class);
+        .add(468, GroupMessage.Handled.class)
+        .addCarried(1020, ConsumerMessage.SeekConsumer.class)
+        .addCarried(1021, ConsumerMessage.ConsumerSought.class)
+        .addCarried(1022, ConsumerMessage.CountMatches.class)
+        .addCarried(1023, ConsumerMessage.MatchCount.class)
+        .addCarried(1024, FilterMessage.OpenFilter.class)
+        .addCarried(1025, FilterMessage.FilterOpened.class)
+        .add(1026, FilterMessage.Matches.class)
+        .add(1027, FilterMessage.FilterAcks.class)
+        .addCarried(1028, FilterMessage.CheckFilters.class)
+        .addCarried(1029, FilterMessage.LostFilters.class)
+        .add(1030, FilterMessage.Match.class)
+        .add(1031, FilterMessage.FilterPosition.class)
+        .add(1032, ConsumerMessage.Attempts.class)
+        .add(1033, ConsumerMessage.Parking.class)
+        .add(1034, ConsumerMessage.ParkedKey.class);
   }
 }

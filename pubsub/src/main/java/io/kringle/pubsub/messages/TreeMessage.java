@@ -5,6 +5,7 @@ import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.replication.LedgerEpochs;
+import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -199,8 +200,12 @@ public sealed interface TreeMessage extends Message {
     }
   }
 
-  /** Tells the former holder of a durable subscription that it was taken over or deleted. */
-  record TakenOver(String topic, long subscriber) implements TreeMessage {
+  /**
+   * Tells the former holder of a durable subscription that it was taken over or deleted.
+   *
+   * @param holder after a seek, the number that has replaced the subscriber's; otherwise 0
+   */
+  record TakenOver(String topic, long subscriber, @Added long holder) implements TreeMessage {
     public TakenOver {
       Names.check(topic);
     }

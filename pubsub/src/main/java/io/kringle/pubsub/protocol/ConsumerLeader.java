@@ -1,5 +1,6 @@
 package io.kringle.pubsub.protocol;
 
+import io.kringle.Names;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.pubsub.TopicsConfig;
@@ -8,14 +9,19 @@ import io.kringle.pubsub.messages.ConsumerMessage.Commit;
 import io.kringle.pubsub.messages.ConsumerMessage.CommitResult;
 import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.messages.ConsumerMessage.ConsumerDeleted;
+import io.kringle.pubsub.messages.ConsumerMessage.ConsumerSought;
 import io.kringle.pubsub.messages.ConsumerMessage.ConsumerState;
+import io.kringle.pubsub.messages.ConsumerMessage.CountMatches;
 import io.kringle.pubsub.messages.ConsumerMessage.DeleteConsumer;
 import io.kringle.pubsub.messages.ConsumerMessage.HoldState;
 import io.kringle.pubsub.messages.ConsumerMessage.Holder;
 import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
+import io.kringle.pubsub.messages.ConsumerMessage.SeekConsumer;
 import io.kringle.pubsub.messages.ConsumerMessage.SubscriptionTombstone;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
+import io.kringle.pubsub.messages.IndexMessage;
+import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.pubsub.protocol.durable.CommitValidator;
 import io.kringle.pubsub.protocol.durable.DurableSubscription;
@@ -23,6 +29,7 @@ import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.group.GroupDispatcher;
 import io.kringle.pubsub.protocol.group.SharedGroups;
 import io.kringle.pubsub.protocol.support.BacklogHold;
+import io.kringle.pubsub.protocol.support.StuckConsumers;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.ItemPrefetcher;
 import io.kringle.replication.service.CollectionView;
@@ -31,6 +38,7 @@ import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
+import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,8 +51,9 @@ import java.util.Optional;
  * <ul>
  *   <li>A group has at most one dispatcher in a term, and only that writes its offset. A deposed
  *       leader commits nothing.
- *   <li>Only the holder of a durable subscription commits its offset, which never goes back within
- *       an epoch of the topic. A takeover stores the holder and the offset together.
+ *   <li>Only the holder of a durable subscription commits its offset, which goes back within an
+ *       epoch of the topic only by a seek. A takeover stores the holder and the offset together.
+ *   <li>A seek ends the dispatcher or replaces the holder in the step in which it sets the offset.
  *   <li>A commit or report that was sent before a deletion does not undo it while the tombstone
  *       lasts.
  *   <li>A subscriber is confirmed only once the topic holds its messages.
@@ -73,6 +82,10 @@ final class ConsumerLeader implements ServiceState {
   private final DurableSubscriptions durables;
   private final CommitValidator validator;
   private final BacklogHold hold;
+  private final SeekPreparation seeks;
+  private final FilteredBacklog filtered;
+  private final StuckConsumers stuck;
+  private final Peer self;
   private final long createdAt;
   private Optional<GroupDispatcher> dispatcher = Optional.empty();
 
@@ -83,6 +96,10 @@ final class ConsumerLeader implements ServiceState {
       DurableSubscriptions durables,
       CommitValidator validator) {
     this.hold = new BacklogHold(topics, context);
+    this.seeks = new SeekPreparation(topics, context, hold);
+    this.filtered = new FilteredBacklog(topics, context, hold, this::isDispatching);
+    this.stuck = topics.stuck();
+    this.self = topics.self();
     this.context = context;
     this.groups = groups;
     this.durables = durables;
@@ -97,6 +114,8 @@ final class ConsumerLeader implements ServiceState {
             context -> new ConsumerLeader(topics, context, groups, durables, validator))
         .async(MemberReport.class, ConsumerLeader::report)
         .async(Commit.class, ConsumerLeader::commit)
+        .async(SeekConsumer.class, ConsumerLeader::seek)
+        .async(CountMatches.class, (leader, request, open) -> leader.filtered.count(request, open))
         .query(ReadConsumer.class, ConsumerLeader::read)
         .command(DeleteConsumer.class, ConsumerLeader::delete)
         .describedAs(items -> "the offset of a consumer group or durable subscription")
@@ -119,19 +138,30 @@ final class ConsumerLeader implements ServiceState {
 
   private Result<ConsumerState> read(ReadConsumer read) {
     // The request may name another consumer than the one to whose leader it was sent.
-    if (ConsumerMessage.collection(read.consumer()).equals(context.id())) {
+    if (isOwn(read.consumer())) {
       hold.placeIfMissing(read.consumer());
     }
-    return Result.ok(state());
+    return Result.ok(
+        new ConsumerState(offset(), holderNumber(), members(), stuck.find(read.consumer())));
+  }
+
+  private boolean isOwn(IndexEntry consumer) {
+    return ConsumerMessage.collection(consumer).equals(context.id());
   }
 
   private void report(MemberReport report, OpenRequest<ReportAck> open) {
+    Optional<Failure> mismatch = mismatch(report.keyPrefix());
+    if (mismatch.isPresent()) {
+      open.complete(Result.failed(mismatch.get()));
+      return;
+    }
     if (!isDispatching() && offset().isEmpty()) {
       long deletion = holderNumber();
       if (report.leaving()
           || (deletion != ConsumerMessage.NOBODY && deletion != report.replaces())) {
         // A late copy must not bring a deleted group back.
-        open.respond(new ReportAck(report.leaving() ? ConsumerMessage.NOBODY : deletion));
+        open.respond(
+            new ReportAck(report.leaving() ? ConsumerMessage.NOBODY : deletion, 0, false, 0));
         return;
       }
     }
@@ -141,6 +171,22 @@ final class ConsumerLeader implements ServiceState {
     }
     dispatcher.ifPresentOrElse(
         current -> current.report(report, open), () -> open.complete(Result.failed(NO_ROOM)));
+  }
+
+  /** Rejects another filter than that with which the consumer was created. */
+  private Optional<Failure> mismatch(String keyPrefix) {
+    Optional<String> own =
+        isDispatching()
+            ? dispatcher.map(GroupDispatcher::keyPrefix)
+            : offset().map(CommittedOffset::keyPrefix);
+    String reason =
+        "the consumer was created with the key prefix %s, and not %s; use another name, or delete"
+            + " it with 'kringle topic forget'";
+    return own.filter(prefix -> !prefix.equals(keyPrefix))
+        .map(prefix ->
+            Failure.of(
+                Failure.Kind.INVALID,
+                reason.formatted(Names.abbreviate(prefix), Names.abbreviate(keyPrefix))));
   }
 
   private void commit(Commit commit, OpenRequest<CommitResult> open) {
@@ -160,7 +206,7 @@ final class ConsumerLeader implements ServiceState {
                       .runAs(token, () -> respond(commit, verdict.then(this::store), open));
                 }
               };
-          context.whenLoaded(this::state, () -> context.guard(complete));
+          context.whenLoaded(this::load, () -> context.guard(complete));
         });
   }
 
@@ -192,11 +238,16 @@ final class ConsumerLeader implements ServiceState {
     if (current != commit.subscriber() && current != commit.replaces()) {
       return Result.ok(new CommitResult(current));
     }
+    Optional<Failure> mismatch = mismatch(commit.keyPrefix());
+    if (mismatch.isPresent()) {
+      return Result.failed(mismatch.get());
+    }
     CollectionView.WriteBatch batch = context.items().batch();
     if (advances(commit)) {
       batch.put(
           CommittedOffset.KEY,
-          new CommittedOffset(commit.offset(), List.of(), List.of(), true, commit.epoch()));
+          new CommittedOffset(commit.offset(), List.of(), List.of(), true, commit.epoch())
+              .following(latestSeek(), commit.keyPrefix()));
       hold.advance();
     }
     if (offset().isEmpty()) {
@@ -214,7 +265,71 @@ final class ConsumerLeader implements ServiceState {
       former
           .filter(
               holder -> !DurableSubscription.isSameClient(holder.subscriber(), commit.subscriber()))
-          .ifPresent(holder -> dismiss(commit.topic(), holder));
+          .ifPresent(holder -> dismiss(commit.topic(), holder, ConsumerMessage.NOBODY));
+    }
+    stuck.passed(commit.consumer(), commit.offset());
+    commit
+        .current()
+        .ifPresent(message ->
+            stuck.report(commit.consumer(), message, commit.subscriber(), context.now()));
+    return result;
+  }
+
+  private long latestSeek() {
+    return offset().map(CommittedOffset::seek).orElse(0L);
+  }
+
+  private void seek(SeekConsumer request, OpenRequest<ConsumerSought> open) {
+    Optional<Result<ConsumerSought>> moot = withoutEffect(request);
+    if (moot.isPresent()) {
+      open.complete(moot.get());
+    } else if (seeks.isBusy()) {
+      open.hold(seeks, () -> context.whenLoaded(this::load, () -> seek(request, open)));
+    } else {
+      seeks.prepare(
+          request,
+          this::load,
+          held -> {
+            if (open.isOpen()) {
+              open.complete(
+                  withoutEffect(request).orElseGet(() -> held.then(to -> move(request, to))));
+            }
+          });
+    }
+  }
+
+  /** Returns the response to a seek that must not be applied, or not again. */
+  private Optional<Result<ConsumerSought>> withoutEffect(SeekConsumer request) {
+    if (offset().isEmpty() || !isOwn(request.consumer())) {
+      return Optional.of(Result.ok(new ConsumerSought(Optional.empty())));
+    }
+    if (latestSeek() == request.seek()) {
+      return Optional.of(Result.ok(new ConsumerSought(Optional.of(request.after()))));
+    }
+    return latestSeek() == request.previous()
+        ? Optional.empty()
+        : Optional.of(
+            Result.failed(Failure.Kind.REFUSED, "another seek has moved the consumer meanwhile"));
+  }
+
+  private Result<ConsumerSought> move(SeekConsumer request, SeekPreparation.Position to) {
+    CommittedOffset before = offset().orElseThrow();
+    end();
+    CollectionView.WriteBatch batch = context.items().batch();
+    batch.put(
+        CommittedOffset.KEY,
+        new CommittedOffset(to.after(), List.of(), List.of(), before.isQuiet(), to.epoch())
+            .following(request.seek(), before.keyPrefix()));
+    Optional<Holder> former = holder();
+    long next = DurableSubscription.sibling(holderNumber(), context.random().nextLong());
+    if (request.consumer().kind() == IndexMessage.Kind.DURABLE) {
+      batch.put(Holder.KEY, new Holder(former.map(Holder::node).orElse(self), next));
+    }
+    Result<ConsumerSought> result =
+        context.items().change(batch, new ConsumerSought(Optional.of(to.after())));
+    if (result.isOk()) {
+      stuck.forget(request.consumer());
+      former.ifPresent(holder -> dismiss(request.consumer().topic(), holder, next));
     }
     return result;
   }
@@ -241,18 +356,21 @@ final class ConsumerLeader implements ServiceState {
     Result<ConsumerDeleted> result =
         context.items().change(batch, new ConsumerDeleted(true, false));
     if (result.isOk()) {
-      former.ifPresent(holder -> dismiss(request.consumer().topic(), holder));
+      stuck.forget(request.consumer());
+      former.ifPresent(
+          holder -> dismiss(request.consumer().topic(), holder, ConsumerMessage.NOBODY));
     }
     return result;
   }
 
-  private void dismiss(String topic, Holder former) {
-    TakenOver notice = new TakenOver(topic, former.subscriber());
+  private void dismiss(String topic, Holder former, long sibling) {
+    TakenOver notice = new TakenOver(topic, former.subscriber(), sibling);
     context.items().whenCommitted(() -> durables.notifyHolder(former.node(), notice));
   }
 
-  private ConsumerState state() {
-    return new ConsumerState(offset(), holderNumber(), members());
+  private void load() {
+    var unusedOffset = offset();
+    var unusedHolder = holderNumber();
   }
 
   private Optional<CommittedOffset> offset() {
@@ -282,6 +400,7 @@ final class ConsumerLeader implements ServiceState {
   public void sweep() {
     context.whenLoaded(this::tombstone, () -> tombstone().ifPresent(this::expire));
     hold.sweep();
+    filtered.sweep();
   }
 
   /** If the change is rejected, the next sweep repeats it. */
@@ -301,7 +420,7 @@ final class ConsumerLeader implements ServiceState {
 
   @Override
   public boolean isIdle() {
-    return !isDispatching() && hold.isIdle();
+    return !isDispatching() && hold.isIdle() && !seeks.isBusy() && filtered.isIdle();
   }
 
   private boolean isDispatching() {

@@ -13,6 +13,7 @@ import static io.kringle.ring.Requirement.topic;
 import io.kringle.KringleTopics;
 import io.kringle.common.access.Role;
 import io.kringle.pubsub.messages.ConsumerMessage;
+import io.kringle.pubsub.messages.FilterMessage;
 import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.MessageId;
@@ -54,6 +55,12 @@ public final class TopicPermissions {
   private static void subscriptions(Schema schema) {
     schema
         .allowFromAllClients(GroupMessage.DeliverAck.class)
+        .allowFromClients(
+            FilterMessage.OpenFilter.class,
+            open -> Requirement.from(open.client()).and(topic(open.topic(), READ, WORK)))
+        // These reach only the sender's own filters.
+        .allowFromAllClients(FilterMessage.FilterAcks.class)
+        .allowFromAllClients(FilterMessage.CheckFilters.class)
         .allowFromClients(TreeMessage.JoinTree.class, TopicPermissions::join)
         .onDenial(
             TreeMessage.JoinTree.class,
@@ -114,7 +121,11 @@ public final class TopicPermissions {
             ConsumerMessage.ReadConsumer.class,
             read -> consumer(read.consumer(), READ, WORK, MONITOR))
         .allowFromClients(
-            ConsumerMessage.DeleteConsumer.class, delete -> consumer(delete.consumer(), ADMIN));
+            ConsumerMessage.CountMatches.class, count -> consumer(count.consumer(), READ, MONITOR))
+        .allowFromClients(
+            ConsumerMessage.DeleteConsumer.class, delete -> consumer(delete.consumer(), ADMIN))
+        .allowFromClients(
+            ConsumerMessage.SeekConsumer.class, seek -> consumer(seek.consumer(), ADMIN));
   }
 
   private static Requirement consumer(IndexMessage.IndexEntry consumer, Role... roles) {

@@ -20,6 +20,7 @@ import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
+import io.kringle.pubsub.messages.FilterMessage;
 import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.messages.TreeMessage.Adopt;
@@ -37,6 +38,7 @@ import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.pubsub.protocol.admin.TopicAdmin;
 import io.kringle.pubsub.protocol.anycast.AnycastOutcome;
 import io.kringle.pubsub.protocol.anycast.AnycastRequests;
+import io.kringle.pubsub.protocol.cursor.RemoteFilters;
 import io.kringle.pubsub.protocol.cursor.TopicPageReader;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.group.SharedGroups;
@@ -44,7 +46,10 @@ import io.kringle.pubsub.protocol.support.CachedPayloads;
 import io.kringle.pubsub.protocol.support.ChildSender;
 import io.kringle.pubsub.protocol.support.ChunkManifest;
 import io.kringle.pubsub.protocol.support.MessageChunks;
+import io.kringle.pubsub.protocol.support.MessageKeys;
 import io.kringle.pubsub.protocol.support.PageFetcher;
+import io.kringle.pubsub.protocol.support.StuckConsumers;
+import io.kringle.pubsub.protocol.support.TimeSearch;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.pubsub.protocol.support.TopicsCounters;
 import io.kringle.pubsub.protocol.tree.TopicNode;
@@ -97,6 +102,8 @@ public final class Topics implements TopicOperations {
   private final TreeJoins joins;
   private final AnycastRequests anycasts;
   private final SharedGroups groups;
+  private final RemoteFilters remoteFilters;
+  private final FilterHost hostedFilters;
   private Consumer<GroupName> onDeadLetter = group -> {};
   private final DeferredCalls acknowledgements;
 
@@ -107,6 +114,7 @@ public final class Topics implements TopicOperations {
       Ledgers ledgers,
       ServiceHost services,
       TopicsConfig config) {
+    MessageChunks chunks = new MessageChunks(ledgers, world.random(), config.publishTimeout());
     this.context =
         new TopicsContext(
             world,
@@ -117,14 +125,18 @@ public final class Topics implements TopicOperations {
             config,
             new TopicsCounters(),
             new PageFetcher(ledgers, config.publishTimeout()),
-            new MessageChunks(ledgers, world.random(), config.publishTimeout()),
+            chunks,
+            new MessageKeys(chunks),
             new ChildSender(world),
-            new CachedPayloads(services.memory()));
+            new CachedPayloads(services.memory()),
+            new StuckConsumers(world));
     this.durables = new DurableSubscriptions(context);
     this.topics = new TopicTable(context, durables);
     this.joins = new TreeJoins(context, topics);
     this.anycasts = new AnycastRequests(context, topics);
     this.groups = new SharedGroups(context, this, group -> onDeadLetter.accept(group));
+    this.remoteFilters = new RemoteFilters(context, durables);
+    this.hostedFilters = new FilterHost(context, topics);
     this.acknowledgements = new DeferredCalls(world);
     ConsumerLeader.start(context, groups, durables);
     joins.serve(routing);
@@ -148,18 +160,22 @@ public final class Topics implements TopicOperations {
       Subscriber subscriber,
       SubscribeOptions options,
       Consumer<Result<Subscription>> done) {
-    if (!isName(topic, done) || !isName(options.durable().orElse(topic), done)) {
-      return;
+    if (isName(topic, done) && isName(options.durable().orElse(topic), done)) {
+      TimeSearch.resolve(context, topic, options.from())
+          .<Subscription>then(start -> added -> add(topic, subscriber, options.from(start), added))
+          .start(done);
     }
-    TopicNode found = topics.findOrCreate(topic);
-    if (found == null) {
-      context.fail(done, Failure.Kind.OVERLOADED, topics.describeLimit(FairShare.ANONYMOUS));
-      return;
-    }
-    found.subscribers().add(subscriber, options, done);
-    found.updateRole();
-    if (found.isConnected()) {
-      found.confirm();
+  }
+
+  private void add(
+      String topic,
+      Subscriber subscriber,
+      SubscribeOptions options,
+      Consumer<Result<Subscription>> done) {
+    if (context.self().isClient() && !options.keyPrefix().isEmpty()) {
+      remoteFilters.subscribe(topic, subscriber, options, done);
+    } else {
+      topics.subscribe(topic, FairShare.ANONYMOUS, subscriber, options, done);
     }
   }
 
@@ -260,7 +276,11 @@ public final class Topics implements TopicOperations {
       GroupOptions options,
       Consumer<Result<Membership>> done) {
     if (isName(topic, done) && isName(group, done)) {
-      groups.join(new GroupName(topic, group), member, options, done);
+      GroupName name = new GroupName(topic, group);
+      TimeSearch.resolve(context, topic, options.from())
+          .<Membership>then(
+              start -> joined -> groups.join(name, member, options.from(start), joined))
+          .start(done);
     }
   }
 
@@ -329,6 +349,14 @@ public final class Topics implements TopicOperations {
     }
   }
 
+  public void received(Peer from, FilterMessage message) {
+    if (message instanceof FilterMessage.Matches matches) {
+      remoteFilters.received(from, matches);
+    } else if (message instanceof FilterMessage.FilterAcks acks) {
+      hostedFilters.received(from, acks);
+    }
+  }
+
   public void handled(Peer from, GroupMessage.Handled handled) {
     groups.handled(from, handled);
   }
@@ -344,6 +372,7 @@ public final class Topics implements TopicOperations {
   /** Handles a refused, broken or silent connection. */
   public void unreachable(Peer peer) {
     topics.all().forEach(topic -> topic.unreachable(peer));
+    remoteFilters.unreachable(peer);
   }
 
   /** Sets a timer that ends with this instance of the node. */
@@ -354,6 +383,7 @@ public final class Topics implements TopicOperations {
   /** Warns of a token that approaches its share of this node's topics. */
   public void health(HealthReport report) {
     groups.health(report);
+    context.stuck().health(report);
     topics
         .largestUser()
         .filter(FairShare.Largest::isNearShare)
@@ -365,7 +395,7 @@ public final class Topics implements TopicOperations {
   }
 
   public TopicsStats stats() {
-    int subscribers = 0;
+    int subscribers = remoteFilters.size();
     int children = 0;
     int maxChildren = 0;
     int depth = 0;
@@ -385,6 +415,7 @@ public final class Topics implements TopicOperations {
   /** Throws {@link IllegalStateException} if an invariant is violated. Called between steps. */
   public void checkInvariants() {
     topics.checkInvariants();
+    remoteFilters.checkInvariants();
     context.pages().checkInvariants();
     context.chunks().checkInvariants();
     anycasts.checkInvariants();

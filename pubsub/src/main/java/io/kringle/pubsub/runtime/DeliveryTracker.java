@@ -1,7 +1,9 @@
 package io.kringle.pubsub.runtime;
 
 import io.kringle.replication.LedgerEpochs;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +47,18 @@ final class DeliveryTracker {
 
   boolean hasBegun() {
     return next != 0;
+  }
+
+  /** Forgets the position and all deliveries. */
+  void reset() {
+    deliveries.clear();
+    next = 0;
+  }
+
+  /** Returns the delivery of the oldest unacknowledged message. */
+  Optional<CompletableFuture<?>> oldest() {
+    dropAcknowledged();
+    return Optional.ofNullable(deliveries.firstEntry()).map(Map.Entry::getValue);
   }
 
   /** Sets the number of the next message, unless a higher one is known. */

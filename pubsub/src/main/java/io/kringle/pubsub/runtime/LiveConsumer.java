@@ -159,6 +159,14 @@ abstract class LiveConsumer {
     }
   }
 
+  /** Connects again, after the protocol has ended the registration. */
+  final void reconnect() {
+    current = null;
+    if (!closed) {
+      reopen();
+    }
+  }
+
   /** Connects on a new stack. This may take a while, because the node must find its ring first. */
   final void reopen() {
     if (ending != null) {
@@ -365,7 +373,7 @@ abstract class LiveConsumer {
                 .callAsync(
                     call, () -> Objects.requireNonNull(method.apply(message), "it returned null")))
         .whenComplete((value, failure) -> {
-          if (failure != null) {
+          if (failure != null && Rejection.of(failure).kind() != Rejection.Kind.DECLINED) {
             topics.handlers().failed(name, call.describe(), failure);
           }
         });

@@ -9,8 +9,10 @@ import io.kringle.common.Async;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.Envelope;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.Rejection;
+import io.kringle.pubsub.RemoteSubscriber;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.protocol.admin.TopicIndex;
@@ -30,6 +32,9 @@ import java.util.function.Consumer;
  */
 final class LiveMembership extends LiveConsumer implements GroupMembership {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
+
+  private static final Rejection LAPSED =
+      new Rejection(Rejection.Kind.DECLINED, "its member has not reached the group");
 
   private final String group;
   private final GroupOptions options;
@@ -104,13 +109,16 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
     return disconnect();
   }
 
+  private record Waiting(TopicOperations.Event event, Consumer<Boolean> handled) {}
+
   /**
    * Protects a slow handler from redeliveries: a message is queued once, and is skipped if an
    * earlier delivery has succeeded meanwhile.
    */
   private final class Inbox implements TopicOperations.Member {
     private final ProtocolStack stack;
-    private final Map<Long, Runnable> waiting = new ConcurrentHashMap<>();
+    private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
+    private volatile long leaseEnd;
 
     /** Used in steps of the node. */
     private Rejection lastFailure = Rejection.NONE;
@@ -122,17 +130,38 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
     @Override
     public void deliver(TopicOperations.Event event, Consumer<Boolean> handled) {
       long sequence = event.sequence();
-      Consumer<Optional<Rejection>> answer =
-          failure -> {
-            if (failure.isEmpty()) {
-              waiting.remove(sequence);
-            }
-            settle(failure, handled);
-          };
-
-      if (waiting.put(sequence, () -> handle(event, answer)) == null) {
+      if (waiting.put(sequence, new Waiting(event, handled)) == null) {
         workers.execute(() -> run(sequence));
       }
+    }
+
+    @Override
+    public void renewed(Duration lease) {
+      leaseEnd = calls.nanos() + lease.toNanos();
+    }
+
+    @Override
+    public void sought(long seek) {
+      if (handler instanceof RemoteSubscriber remote) {
+        remote.sought(seek);
+      }
+    }
+
+    private void begin(Waiting delivery) {
+      // After a pause of this process, another member may be far into the messages of the key.
+      if (calls.nanos() - leaseEnd > 0
+          && !Envelope.orderingKey(delivery.event().payload()).isEmpty()) {
+        settle(Optional.of(LAPSED), delivery.handled());
+        return;
+      }
+      handle(
+          delivery.event(),
+          failure -> {
+            Waiting repeat = failure.isEmpty() ? waiting.remove(delivery.event().sequence()) : null;
+            settle(
+                failure,
+                repeat == null ? delivery.handled() : delivery.handled().andThen(repeat.handled()));
+          });
     }
 
     private void settle(Optional<Rejection> failure, Consumer<Boolean> handled) {
@@ -156,7 +185,7 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
           && !isDraining
           && running.putIfAbsent(sequence, calls.nanos()) == null) {
         try {
-          Optional.ofNullable(waiting.remove(sequence)).ifPresent(Runnable::run);
+          Optional.ofNullable(waiting.remove(sequence)).ifPresent(this::begin);
         } finally {
           running.remove(sequence);
         }

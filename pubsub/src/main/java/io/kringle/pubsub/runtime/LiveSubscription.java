@@ -16,12 +16,14 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.RemoteSubscriber;
 import io.kringle.pubsub.TopicOperations;
+import io.kringle.pubsub.messages.ConsumerMessage.Attempts;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.protocol.admin.TopicIndex;
 import io.kringle.replication.LedgerEpochs;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,7 +32,7 @@ import java.util.function.Consumer;
 /**
  * Delivers a topic's messages to one subscriber of the application. After a restart of the node it
  * resubscribes, and resumes at the first unacknowledged message. A message is delivered again only
- * if the handler of a durable subscription has failed.
+ * if the handler of a durable subscription has failed, or a seek has moved that subscription.
  */
 final class LiveSubscription extends LiveConsumer implements TopicSubscription {
 
@@ -44,6 +46,11 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
   private final Optional<RetryLane> retries;
 
   private volatile long first;
+
+  /** The seek that the position follows, and this subscriber's id once a seek has ended it. */
+  private OptionalLong seek = OptionalLong.empty();
+
+  private Optional<RemoteSubscriber.Client> client = Optional.empty();
 
   private final AtomicInteger undecided = new AtomicInteger();
 
@@ -64,8 +71,7 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
   void connect(ProtocolStack stack, Consumer<Result<Registration>> done) {
     // The timer of a retry has ended with the previous stack.
     retries.ifPresent(RetryLane::resume);
-    SubscribeOptions now =
-        tracker.hasBegun() ? options.from(new Start.Resume(tracker.settled())) : options;
+    SubscribeOptions now = options.from(start());
     TopicIndex index = TopicsLayer.admin(stack).index();
     Consumer<Result<Registration>> confirmed =
         options
@@ -78,6 +84,29 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
             subscriber(stack),
             now,
             result -> confirmed.accept(result.map(this::recordStartOffset)));
+  }
+
+  private Start start() {
+    if (tracker.hasBegun()) {
+      return new Start.Resume(tracker.settled());
+    }
+    // After a seek only the committed offset counts, which the first position might override.
+    return first == 0 ? options.from() : new Start.Now();
+  }
+
+  private Optional<RemoteSubscriber.Client> remoteClient() {
+    return handler instanceof RemoteSubscriber remote ? remote.client() : Optional.empty();
+  }
+
+  private void follow(long latest) {
+    if (seek.isPresent() && seek.getAsLong() != latest) {
+      tracker.reset();
+      retries.ifPresent(RetryLane::discard);
+    }
+    seek = OptionalLong.of(latest);
+    if (handler instanceof RemoteSubscriber remote) {
+      remote.sought(latest);
+    }
   }
 
   /** Records the start offset, which lies before any messages that are missed already. */
@@ -127,7 +156,35 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
 
       @Override
       public Optional<RemoteSubscriber.Client> client() {
-        return handler instanceof RemoteSubscriber remote ? remote.client() : Optional.empty();
+        return remoteClient().or(() -> client);
+      }
+
+      @Override
+      public OptionalLong seek() {
+        return seek;
+      }
+
+      @Override
+      public void sought(long latest) {
+        follow(latest);
+      }
+
+      @Override
+      public Optional<Attempts> current() {
+        return tracker
+            .oldest()
+            .map(oldest -> oldest instanceof RetriedDelivery retried ? retried.attempts() : null);
+      }
+
+      /** A remote client may have another stream, so it decides whether to subscribe again. */
+      @Override
+      public void superseded(RemoteSubscriber.Client same, Failure reason) {
+        if (remoteClient().isPresent()) {
+          ended(reason);
+        } else {
+          client = Optional.of(same);
+          reconnect();
+        }
       }
 
       @Override
@@ -147,6 +204,14 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
           } else {
             listener.entered(epochs.current());
           }
+        }
+      }
+
+      @Override
+      public void passed(long sequence) {
+        tracker.begin(sequence + 1);
+        if (handler instanceof RemoteSubscriber remote) {
+          inOrder(_ -> remote.passed(sequence));
         }
       }
 
@@ -199,18 +264,34 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
    * a closed subscription skips, or a durable position could pass that message.
    */
   private CompletionStage<Void> deliver(TopicOperations.Event event) {
+    if (retries.isPresent()) {
+      RetriedDelivery delivery = new RetriedDelivery(event);
+      retries.get().execute(retry -> attempt(delivery, retry));
+      return delivery;
+    }
     CompletableFuture<Void> done = new CompletableFuture<>();
-    inOrder(retry ->
+    lane.execute(() ->
         handle(
             event,
             failure -> {
-              if (failure.isEmpty() || (retries.isEmpty() && !isClosed())) {
+              if (failure.isEmpty() || !isClosed()) {
                 done.complete(null);
-              } else if (!isClosed()) {
-                retry.run();
               }
             }));
     return done;
+  }
+
+  private void attempt(RetriedDelivery delivery, Runnable retry) {
+    handle(
+        delivery.next(),
+        failure -> {
+          if (failure.isEmpty()) {
+            delivery.complete(null);
+          } else if (!isClosed()) {
+            delivery.failed(failure.get());
+            retry.run();
+          }
+        });
   }
 
   /** Offers an anycast to the handler. The stage never fails. */

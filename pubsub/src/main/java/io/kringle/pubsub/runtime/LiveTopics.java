@@ -12,6 +12,7 @@ import io.kringle.ManycastReplies;
 import io.kringle.Names;
 import io.kringle.PublishResult;
 import io.kringle.Retention;
+import io.kringle.Seek;
 import io.kringle.SubscribeOptions;
 import io.kringle.TopicEvent;
 import io.kringle.TopicHandler;
@@ -257,6 +258,16 @@ record LiveTopics(
           TopicsLayer.admin(stack).index().addTopic(topic);
           TopicsLayer.topics(stack).setRetention(topic, retention, done);
         });
+  }
+
+  @Override
+  public KringleFuture<Optional<Seek.Result>> seek(String topic, Seek seek) {
+    Arguments.topic(topic);
+    IndexMessage.Kind kind = seek.isGroup() ? IndexMessage.Kind.GROUP : IndexMessage.Kind.DURABLE;
+    return calls.validating(() -> {
+      IndexEntry entry = new IndexEntry(kind, topic, seek.name());
+      return manage(admin -> admin.seek(entry, seek));
+    });
   }
 
   @Override

@@ -25,6 +25,7 @@ final class RetryLane {
   private final NavigableMap<Long, Call> queued = new TreeMap<>();
 
   private long submitted;
+  private long discardedBefore;
   private boolean isPaused;
 
   private record Call(Consumer<Runnable> body, int failures) {}
@@ -40,6 +41,13 @@ final class RetryLane {
       queued.put(submitted++, new Call(call, 0));
     }
     lane.execute(this::runNext);
+  }
+
+  /** Drops the queued calls, and repeats none that is running. */
+  synchronized void discard() {
+    queued.clear();
+    discardedBefore = submitted;
+    isPaused = false;
   }
 
   /** Ends the pause after a failure. */
@@ -67,6 +75,9 @@ final class RetryLane {
 
   private void failed(long position, Call call) {
     synchronized (this) {
+      if (position < discardedBefore) {
+        return;
+      }
       queued.put(position, new Call(call.body(), Math.min(call.failures() + 1, MAX_DOUBLINGS)));
       if (isPaused) {
         return;

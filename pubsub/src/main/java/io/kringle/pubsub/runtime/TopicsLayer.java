@@ -6,6 +6,7 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsStats;
+import io.kringle.pubsub.messages.FilterMessage;
 import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TreeMessage;
@@ -36,6 +37,8 @@ public record TopicsLayer(Topics topics, TopicAdmin admin, Broadcasts broadcasts
       topics.received(from, ofTopic);
     } else if (message instanceof GroupMessage.Handled handled) {
       topics.handled(from, handled);
+    } else if (message instanceof FilterMessage ofFilter) {
+      topics.received(from, ofFilter);
     } else if (message instanceof RingWideMessage ringWide) {
       broadcasts.received(from, ringWide);
     }

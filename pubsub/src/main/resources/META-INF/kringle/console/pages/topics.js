@@ -113,13 +113,16 @@ function Tail({ topic, from }) {
 
 function Publish({ topic }) {
   const [text, setText] = useState('');
+  const [key, setKey] = useState('');
+  const headers = key ? { 'Kringle-Headers': `ordering-key=${encodeURIComponent(key.toWellFormed())}` } : {};
   const publish = () => perform(
-    () => request('POST', path`/v1/topics/${topic}`, { body: text }),
+    () => request('POST', path`/v1/topics/${topic}`, { body: text, headers }),
     ({ sequence }) => `Published as message ${sequence}.`);
   return html`
     <${Card} title="Publish">
       <${Form} onSubmit=${publish}>
         <${Field} label="Message" rows="4" required value=${text} onChange=${setText} />
+        <${Field} label="Ordering key (optional)" value=${key} onChange=${setKey} />
         <div class="actions"><button class="primary">Publish</button></div>
       <//>
     <//>`;
@@ -130,12 +133,46 @@ const consumers = ({ groups, durables }) => [
   ...durables.map((durable) => ({ ...durable, kind: 'durable' })),
 ];
 
+const Stuck = ({ sequence, orderingKey, attempts, error }) => html`
+  <br /><${Badge} tone="bad">stuck<//>
+  <${Facts} items=${[
+    ['Message', format.count(sequence)],
+    ...(orderingKey ? [['Key', orderingKey]] : []),
+    ['Failed attempts', format.count(attempts)],
+    ...(error ? [['Last error', error]] : []),
+  ]} />`;
+
+/** Rewinds a consumer or lets it skip, after a dry run has shown what that affects. */
+function Seek({ topic, consumer: { kind, name } }) {
+  const [to, setTo] = useState('');
+  const seek = (more) => request('POST', path`/v1/topics/${topic}/seek`, { query: { [kind]: name, to: to.trim(), ...more } });
+  async function ask() {
+    const { next, repeated, skipped } = await seek({ 'dry-run': true });
+    return {
+      title: `Move ${name} to message ${format.count(next)}?`,
+      text: `It will repeat ${format.plural(repeated, 'message')}, and skip ${format.count(skipped)}.`,
+    };
+  }
+  return html`
+    <details>
+      <summary>Seek</summary>
+      <div class="fields">
+        <${Field} label="oldest, now, a number or a time" placeholder="2026-12-24T18:00:00Z" value=${to} onChange=${setTo} />
+        <div class="actions">
+          <${Action} label="Move" run=${() => seek()} ask=${ask} done=${({ next }) => `${name} continues at message ${next}.`} />
+        </div>
+      </div>
+    </details>`;
+}
+
 function Consumers({ topic, status }) {
   const columns = [
-    { title: 'Name', cell: ({ name, kind, deadLetters }) => html`
+    { title: 'Name', cell: ({ name, kind, deadLetters, stuck }) => html`
       <strong>${name}</strong> <small class="muted">${kind}</small>
       ${kind === 'group' && html`<br /><a href=${link('topics', { topic, group: name })}>Dead letters</a>
-        ${deadLetters > 0 && html` <${Badge} tone="bad">${format.count(deadLetters)}<//>`}`}` },
+        ${deadLetters > 0 && html` <${Badge} tone="bad">${format.count(deadLetters)}<//>`}`}
+      ${stuck && html`<${Stuck} ...${stuck} />`}
+      ${can('admin', scopeOf(topic)) && html`<${Seek} topic=${topic} consumer=${{ kind, name }} />`}` },
     { title: 'Members', kind: 'number', cell: ({ members }) => (members === 0 ? html`<${Badge} tone="warn">none<//>` : members ?? '–') },
     { title: 'Offset', kind: 'number optional', cell: ({ offset }) => format.count(offset) },
     { title: 'Lag', kind: 'number', cell: ({ lag }) => format.count(lag) },

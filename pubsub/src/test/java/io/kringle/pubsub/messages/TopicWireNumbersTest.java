@@ -54,7 +54,7 @@ class TopicWireNumbersTest {
         new TreeMessage.Leave(topic),
         new TreeMessage.MessageBatch(topic, 1, List.of(Bytes.EMPTY, Bytes.EMPTY), List.of(7L, 8L)),
         new TreeMessage.FetchRequest(topic, 1, peer, 1),
-        new TreeMessage.TakenOver(topic, 1),
+        new TreeMessage.TakenOver(topic, 1, 0),
         new TreeMessage.FetchResponse(topic, 1, List.of(), false));
   }
 
@@ -68,6 +68,10 @@ class TopicWireNumbersTest {
     expected.addAll(List.of(GroupMessage.class.getPermittedSubclasses()));
     expected.addAll(List.of(IndexMessage.class.getPermittedSubclasses()));
     expected.addAll(List.of(ConsumerMessage.class.getPermittedSubclasses()));
+    expected.addAll(List.of(FilterMessage.class.getPermittedSubclasses()));
+    expected.addAll(List.of(FilterMessage.Match.class, FilterMessage.FilterPosition.class));
+    expected.addAll(List.of(ConsumerMessage.Parking.class, ConsumerMessage.ParkedKey.class));
+    expected.add(ConsumerMessage.Attempts.class);
     expected.addAll(List.of(GroupName.class, ConsumerMessage.FailedMessage.class));
     expected.addAll(List.of(ConsumerMessage.LastFailure.class, GroupMessage.FailureReason.class));
     expected.addAll(List.of(MessageId.class, NumberedMessage.class, TreeMessage.Branch.class));
@@ -75,6 +79,7 @@ class TopicWireNumbersTest {
     assertThat(schema.types().keySet())
         .allMatch(number ->
             (number >= 200 && number <= 249)
+                || (number >= 1020 && number <= 1039)
                 || List.of(453, 454, 464, 465, 466, 467, 468).contains(number));
   }
 

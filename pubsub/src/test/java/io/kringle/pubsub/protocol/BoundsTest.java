@@ -14,7 +14,9 @@ import io.kringle.pubsub.protocol.cursor.TopicLog;
 import io.kringle.pubsub.protocol.support.CachedPayloads;
 import io.kringle.pubsub.protocol.support.ChildSender;
 import io.kringle.pubsub.protocol.support.MessageChunks;
+import io.kringle.pubsub.protocol.support.MessageKeys;
 import io.kringle.pubsub.protocol.support.PageFetcher;
+import io.kringle.pubsub.protocol.support.StuckConsumers;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.pubsub.protocol.support.TopicsCounters;
 import io.kringle.replication.LeaderMemory;
@@ -117,6 +119,11 @@ class BoundsTest {
         new Peer(Id.MAX, new Endpoint("other", 1), 1),
         world -> {
           LeaderMemory memory = new LeaderMemory(world);
+          MessageChunks chunks =
+              new MessageChunks(
+                  new FakeLedgers(world, node.peer, cluster.ledgers),
+                  world.random(),
+                  TIGHT.publishTimeout());
           TopicsContext context =
               new TopicsContext(
                   world,
@@ -128,12 +135,11 @@ class BoundsTest {
                   new TopicsCounters(),
                   new PageFetcher(
                       new FakeLedgers(world, node.peer, cluster.ledgers), TIGHT.publishTimeout()),
-                  new MessageChunks(
-                      new FakeLedgers(world, node.peer, cluster.ledgers),
-                      world.random(),
-                      TIGHT.publishTimeout()),
+                  chunks,
+                  new MessageKeys(chunks),
                   new ChildSender(world),
-                  new CachedPayloads(memory));
+                  new CachedPayloads(memory),
+                  new StuckConsumers(world));
           TopicLog log = new TopicLog(context, message -> taken.add(message.sequence()));
           log.begin(0);
           for (long sequence = 2; sequence <= 20; sequence++) {

@@ -10,6 +10,7 @@ import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.testing.ServiceContract;
+import java.util.Optional;
 
 final class ConsumerContractTest extends ServiceContract<CommitResult> {
   private static final IndexEntry CONSUMER = new IndexEntry(Kind.DURABLE, "news", "mail");
@@ -21,7 +22,8 @@ final class ConsumerContractTest extends ServiceContract<CommitResult> {
 
   @Override
   protected LeaderRequest<CommitResult> command(Peer sender) {
-    return new Commit("news", "mail", sender, 7, ConsumerMessage.NOBODY, 0, 0);
+    return new Commit(
+        "news", "mail", sender, 7, ConsumerMessage.NOBODY, 0, 0, Optional.empty(), "");
   }
 
   @Override

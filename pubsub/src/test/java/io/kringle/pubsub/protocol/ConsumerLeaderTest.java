@@ -44,7 +44,16 @@ class ConsumerLeaderTest {
   private long commit(long subscriber, long replaces, long offset, int epoch) {
     return call(
             DURABLE,
-            new Commit(Cluster.TOPIC, "mail", node.peer, subscriber, replaces, offset, epoch))
+            new Commit(
+                Cluster.TOPIC,
+                "mail",
+                node.peer,
+                subscriber,
+                replaces,
+                offset,
+                epoch,
+                Optional.empty(),
+                ""))
         .holder();
   }
 
@@ -179,7 +188,10 @@ class ConsumerLeaderTest {
     Peer client = new Peer(Id.MAX, Endpoint.ofClient(Id.MAX), 1);
 
     cluster.collections.token = "subscriber";
-    call(DURABLE, new Commit(Cluster.TOPIC, "mail", client, 1, ConsumerMessage.NOBODY, 1, 0));
+    call(
+        DURABLE,
+        new Commit(
+            Cluster.TOPIC, "mail", client, 1, ConsumerMessage.NOBODY, 1, 0, Optional.empty(), ""));
     assertThat(cluster.collections.charged).isEqualTo("subscriber");
 
     cluster.collections.token = "member";
@@ -293,6 +305,9 @@ class ConsumerLeaderTest {
         List.of(),
         List.of(),
         5,
-        pauseMillis);
+        pauseMillis,
+        0,
+        List.of(),
+        "");
   }
 }

@@ -15,6 +15,7 @@ import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
@@ -252,7 +253,9 @@ class DurableTest {
     cluster.run(2);
 
     Node winner = cluster.nodes.get(2);
-    Commit creation = new Commit(TOPIC, "mine", winner.peer, 1, ConsumerMessage.NOBODY, 2, 0);
+    Commit creation =
+        new Commit(
+            TOPIC, "mine", winner.peer, 1, ConsumerMessage.NOBODY, 2, 0, Optional.empty(), "");
     assertThat(
             winner.call(ConsumerMessage.collection(creation.consumer()), creation).value().holder())
         .isEqualTo(1);

@@ -419,7 +419,7 @@ class GroupTest {
       NumberedMessage message = new NumberedMessage(sequence, Bytes.EMPTY, 0);
       GroupMessage.Deliver hand =
           new GroupMessage.Deliver(
-              new GroupName(TOPIC, GROUP), numbers.get(0), message, LedgerEpochs.NONE, 1);
+              new GroupName(TOPIC, GROUP), numbers.get(0), message, LedgerEpochs.NONE, 1, 0, 0, 0);
       cluster.nodes.get(7).router.ask(node.peer, hand, AskOptions.DEFAULT, answer);
       cluster.run(1);
       assertThat(answer.value()).isEqualTo(new GroupMessage.DeliverAck(sequence));

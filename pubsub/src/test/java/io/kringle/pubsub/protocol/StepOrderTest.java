@@ -8,6 +8,7 @@ import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.messages.ConsumerMessage;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
+import io.kringle.pubsub.messages.StartNumbers;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
 import io.kringle.pubsub.protocol.Cluster.Worker;
@@ -37,7 +38,7 @@ class StepOrderTest {
             Optional.empty(),
             1,
             1,
-            MemberReport.FROM_NOW,
+            StartNumbers.NOW,
             ConsumerMessage.NOBODY,
             0,
             60_000,
@@ -50,7 +51,10 @@ class StepOrderTest {
             List.of(),
             List.of(),
             1,
-            1);
+            1,
+            0,
+            none,
+            "");
     Outcome<ReportAck> response = hostile.call(GROUP.id(), report);
     assertThat(response.value()).isInstanceOf(ReportAck.class);
 

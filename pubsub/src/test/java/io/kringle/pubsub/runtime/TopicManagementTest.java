@@ -76,7 +76,9 @@ final class TopicManagementTest {
     GroupMembership member = get(topics.join("news", "mail", message -> {}, GroupOptions.DEFAULT));
     publish("news", 2);
     settle();
-    assertThat(status("news").groups()).containsExactly(new TopicStatus.Group("mail", 2, 0, 1, 0));
+    assertThat(status("news").groups())
+        .containsExactly(
+            new TopicStatus.Group("mail", 2, 0, 1, 0, Optional.empty(), Optional.empty()));
     assertThat(status("news").subscribers()).isEqualTo(2);
     get(durable.cancel());
     get(member.leave());
@@ -96,8 +98,9 @@ final class TopicManagementTest {
                 5,
                 25,
                 0,
-                List.of(new TopicStatus.Durable("audit", 2, 3)),
-                List.of(new TopicStatus.Group("mail", 2, 3, 0, 0)),
+                List.of(new TopicStatus.Durable("audit", 2, 3, Optional.empty(), Optional.empty())),
+                List.of(
+                    new TopicStatus.Group("mail", 2, 3, 0, 0, Optional.empty(), Optional.empty())),
                 false));
 
     get(
@@ -187,7 +190,9 @@ final class TopicManagementTest {
     assertThat(group).containsExactly(1L, 2L);
     assertThat(durable).containsExactly(1L);
     assertThat(status("news").durables()).isEmpty();
-    assertThat(status("news").groups()).containsExactly(new TopicStatus.Group("mail", 2, 0, 1, 0));
+    assertThat(status("news").groups())
+        .containsExactly(
+            new TopicStatus.Group("mail", 2, 0, 1, 0, Optional.empty(), Optional.empty()));
   }
 
   @Test

@@ -88,8 +88,7 @@ final class LedgerBacklogs {
     Retention limits = head.retention();
     if (backlog == null
         || limits.whenFull() != Retention.WhenFull.REJECT
-        || backlog.bytes() + bytes + (long) items * Retention.MESSAGE_OVERHEAD
-            <= limits.backlogBytes()) {
+        || backlog.usage(bytes + (long) items * Retention.MESSAGE_OVERHEAD) <= 1) {
       return Optional.empty();
     }
     String reason =

@@ -71,7 +71,7 @@ public final class Response {
     return body;
   }
 
-  Optional<ResponseStream> stream() {
+  public Optional<ResponseStream> stream() {
     return stream;
   }
 

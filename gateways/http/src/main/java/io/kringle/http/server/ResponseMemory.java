@@ -16,7 +16,7 @@ import java.util.Map;
  * times as much as it leaves free, as with the other shared limits.
  */
 final class ResponseMemory {
-  static final int SMALL_BYTES = 16 << 10;
+  static final int SMALL_BYTES = ResponseStream.SMALL_BYTES;
 
   /** While memory is short, a client must read {@link #MIN_PROGRESS} bytes in this time. */
   static final Duration PATIENCE = Duration.ofSeconds(5);

@@ -9,6 +9,9 @@ import java.util.Optional;
  * it is writable, so a slow client costs no memory here.
  */
 public interface ResponseStream {
+  /** The size up to which an array need not be {@linkplain #retained reported}. */
+  int SMALL_BYTES = 16 << 10;
+
   /**
    * A part of the body.
    *

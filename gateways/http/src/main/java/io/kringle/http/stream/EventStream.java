@@ -79,6 +79,11 @@ public final class EventStream implements ResponseStream {
         };
     EventStream stream =
         new EventStream(first, events, request.settings().heartbeat(), onShed, close);
+    return response(stream);
+  }
+
+  /** Returns the response for any stream of events. */
+  public static Response response(ResponseStream stream) {
     // By default, nginx holds a response back until its buffer is full.
     return Response.of("text/event-stream", stream)
         .header("Cache-Control", "no-store")

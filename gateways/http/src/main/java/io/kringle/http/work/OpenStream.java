@@ -158,6 +158,7 @@ public final class OpenStream {
                   "task "
                       + request.item()
                       + " is no longer assigned to this worker: stop working on it");
+      case CHANGE -> throw badRequest("this is not a shared stream");
       case CLOSE -> {
         assignee.retire(EndedJson.CLOSED);
         yield Response.of(204);

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,7 +32,10 @@ public final class StreamRegistry {
 
   private final GatewayLinks links;
   private final Map<String, OpenStream> open = new ConcurrentHashMap<>();
+  private final Map<String, Shared> shared = new ConcurrentHashMap<>();
   private volatile boolean isStopping;
+
+  private record Shared(String token, Consumer<byte[]> change) {}
 
   private StreamRegistry(GatewayLinks links) {
     this.links = links;
@@ -60,10 +64,30 @@ public final class StreamRegistry {
 
   /** Adds the stream of a request, which hands out the work of a service, type, queue or topic. */
   public OpenStream add(Request request, String work, Assignee assignee) {
-    String id = links.self() + "-" + UUID.randomUUID();
+    String id = newId();
     OpenStream stream = new OpenStream(id, request, work, assignee, () -> open.remove(id));
     open.put(id, stream);
     return stream;
+  }
+
+  /** Returns an id by which any node finds this one. */
+  public String newId() {
+    return links.self() + "-" + UUID.randomUUID();
+  }
+
+  /** Adds a shared stream; {@code change} gets the body of each request about it. */
+  public void addShared(String id, Request request, Consumer<byte[]> change) {
+    shared.put(id, new Shared(request.caller().id(), change));
+  }
+
+  public void removeShared(String id) {
+    shared.remove(id);
+  }
+
+  /** Passes the body of a request to a shared stream. */
+  public CompletionStage<Response> change(Request request, String id, byte[] body) {
+    return send(
+        new StreamRequest(StreamRequest.Action.CHANGE, id, request.caller().id(), "", "", body));
   }
 
   CompletionStage<Response> send(StreamRequest request) {
@@ -82,6 +106,13 @@ public final class StreamRegistry {
   }
 
   private Response handle(StreamRequest request) {
+    Shared carrier = shared.get(request.stream());
+    if (carrier != null
+        && request.action() == StreamRequest.Action.CHANGE
+        && carrier.token().equals(request.token())) {
+      carrier.change().accept(request.body());
+      return Response.of(204);
+    }
     OpenStream stream = open.get(request.stream());
     if (stream == null || !stream.belongsTo(request.token())) {
       throw unknown();

@@ -31,7 +31,9 @@ record StreamRequest(
     /** Says that the receiving node has rejected a result for its size. */
     REPORT_TOO_LARGE,
     HEARTBEAT,
-    CLOSE
+    CLOSE,
+    /** Changes the streams that a shared stream carries. */
+    CHANGE
   }
 
   byte[] encode() {

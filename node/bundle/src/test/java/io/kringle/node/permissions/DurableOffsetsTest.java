@@ -20,6 +20,7 @@ import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,12 +71,18 @@ class DurableOffsetsTest {
         liar.ask(collection, new ReadConsumer(consumer))
             .fold(state -> ((ConsumerState) state).holder(), failure -> 0L);
     if (isHolder) {
-      assertThat(liar.ask(collection, new Commit(TOPIC, NAME, liar.self, 7, holder, 0, 0)))
+      assertThat(
+              liar.ask(
+                  collection,
+                  new Commit(TOPIC, NAME, liar.self, 7, holder, 0, 0, Optional.empty(), "")))
           .isEqualTo(Result.ok(new CommitResult(7)));
     }
 
     assertThat(
-            liar.ask(collection, new Commit(TOPIC, NAME, liar.self, 7, holder, offset, epoch))
+            liar.ask(
+                    collection,
+                    new Commit(
+                        TOPIC, NAME, liar.self, 7, holder, offset, epoch, Optional.empty(), ""))
                 .isOk())
         .isFalse();
     publish(2);

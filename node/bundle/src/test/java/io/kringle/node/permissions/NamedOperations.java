@@ -24,6 +24,7 @@ import io.kringle.Retention;
 import io.kringle.RetryPolicy;
 import io.kringle.SagaState;
 import io.kringle.Schedule;
+import io.kringle.Seek;
 import io.kringle.SubscribeOptions;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
@@ -180,6 +181,11 @@ record NamedOperations(Operations table) {
         (at, got) -> at.client().topics().join(at.name(), "g", message -> got.run(), group),
         WORK);
     topics(
+        "filtered subscribe",
+        (topics, name) -> closed(topics.subscribe(name, message -> {}, oldest.keyPrefix("k"))),
+        READ,
+        WORK);
+    topics(
         "typed subscribe",
         (topics, name) -> closed(topics.topic(name, String.class).subscribe(message -> {})),
         READ,
@@ -231,6 +237,11 @@ record NamedOperations(Operations table) {
     used("describe", KringleTopics::describe, READ, MONITOR);
     used("list", (topics, name) -> topics.list(name, ""), MONITOR);
     used("deleteSubscription", (topics, name) -> topics.deleteSubscription(name, "d"), ADMIN);
+    used(
+        "seek",
+        (topics, name) ->
+            topics.seek(name, Seek.subscription("d", new SubscribeOptions.Start.Oldest())),
+        ADMIN);
     used("deleteGroup", (topics, name) -> topics.deleteGroup(name, "unused"), ADMIN);
     used("delete", KringleTopics::delete, ADMIN);
     topics("setRetention", (topics, name) -> topics.setRetention(name, Retention.DEFAULT), ADMIN);

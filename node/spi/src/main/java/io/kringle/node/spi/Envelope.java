@@ -5,6 +5,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
@@ -28,6 +29,9 @@ public record Envelope(Headers headers, Bytes annotation, byte[] payload) {
   private static final byte[] MAGIC = {(byte) 0xFF, 'K', 'r', (byte) 0xFE};
 
   private static final int PREFIX_BYTES = MAGIC.length + 2 * Short.BYTES;
+
+  private static final byte[] ORDERING_KEY =
+      (Headers.ORDERING_KEY + "=").getBytes(StandardCharsets.US_ASCII);
 
   /** Smaller envelopes are opened for each receiver. */
   private static final int MIN_SHARED_BYTES = 1_024;
@@ -92,6 +96,26 @@ public record Envelope(Headers headers, Bytes annotation, byte[] payload) {
     } catch (IllegalArgumentException invalid) {
       return Headers.NONE;
     }
+  }
+
+  /**
+   * Returns the ordering key of a stored value, or "". It neither parses nor checks the headers.
+   */
+  public static String orderingKey(Bytes stored) {
+    byte[] bytes = stored.array();
+    int end = overhead(bytes) == 0 ? 0 : PREFIX_BYTES + length(bytes, 0);
+    for (int line = PREFIX_BYTES, next; line < end; line = next + 1) {
+      next = line;
+      while (next < end && bytes[next] != '\n') {
+        next++;
+      }
+      int value = line + ORDERING_KEY.length;
+      if (value <= next
+          && Arrays.equals(bytes, line, value, ORDERING_KEY, 0, ORDERING_KEY.length)) {
+        return new String(bytes, value, next - value, StandardCharsets.UTF_8);
+      }
+    }
+    return "";
   }
 
   /** Returns a stored value with its headers alone. */

@@ -36,7 +36,7 @@ final class BacklogFindings {
                 Names.abbreviate(backlog.ledger()),
                 backlog.items(),
                 Names.abbreviate(backlog.holder()),
-                Math.round(100.0 * backlog.bytes() / limits.backlogBytes()),
+                Math.round(100 * backlog.usage(0)),
                 limits.whenFull() == Retention.WhenFull.REJECT
                     ? "publishes fail"
                     : "the oldest are dropped");

@@ -148,8 +148,8 @@ public final class GroupMonitor {
   private Async<Optional<Measured>> measure(IndexEntry entry) {
     GroupName name = new GroupName(entry.topic(), entry.name());
     Async<Optional<Measured>> lag =
-        inspector
-            .summary(LedgerName.of(name.topic()))
+        context
+            .describe(LedgerName.of(name.topic()))
             .then(messages -> inspector.group(entry, messages))
             .map(group -> group.map(found -> new Measured(name, found.lag(), found.deadLetters())));
     return done -> lag.start(result -> done.accept(Result.ok(orElse(result, Optional.empty()))));

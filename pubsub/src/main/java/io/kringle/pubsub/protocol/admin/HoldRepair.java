@@ -100,8 +100,8 @@ final class HoldRepair {
             context
                 .ledgers()
                 .hold(ledger, HoldNames.ALL_DEAD_LETTERS, context.ledgerTimeout(), done);
-    return inspector
-        .summary(ledger)
+    return context
+        .describe(ledger)
         .then(dead ->
             dead.first() <= dead.last() && dead.backlog().isEmpty()
                 ? keep.map(_ -> true)

@@ -2,6 +2,7 @@ package io.kringle.pubsub.protocol.admin;
 
 import io.kringle.Names;
 import io.kringle.Retention;
+import io.kringle.Seek;
 import io.kringle.common.Async;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -72,8 +73,8 @@ public final class TopicAdmin {
   public Async<Boolean> delete(String topic) {
     LedgerName ledger = LedgerName.of(topic);
     Async<Boolean> deletion =
-        inspector
-            .summary(ledger)
+        context
+            .describe(ledger)
             .then(summary ->
                 trim(ledger, summary, summary.last() + 1)
                     .then(cleared -> context.chunks().chunkLedger(topic).clear())
@@ -100,7 +101,7 @@ public final class TopicAdmin {
             context
                 .ledgers()
                 .trim(ledger, before, Retention.DEFAULT, context.ledgerTimeout(), done);
-    return step.then(retention -> inspector.summary(ledger))
+    return step.then(retention -> context.describe(ledger))
         .then(rest -> trim(ledger, rest, before));
   }
 
@@ -116,11 +117,16 @@ public final class TopicAdmin {
         .then(next -> next.isEmpty() ? Async.of(true) : deleteConsumers(topic, next));
   }
 
+  /** Moves a consumer as {@link io.kringle.KringleTopics#seek} specifies. */
+  public Async<Optional<Seek.Result>> seek(IndexEntry consumer, Seek seek) {
+    return new ConsumerSeek(context, consumer, seek).run();
+  }
+
   /** Deletes a durable subscription, or a group without members; reports whether it existed. */
   public Async<Boolean> deleteConsumer(IndexEntry entry) {
     String reason = "group %s has members; stop them, and delete it then";
-    return inspector
-        .summary(LedgerName.of(entry.topic()))
+    return context
+        .describe(LedgerName.of(entry.topic()))
         .then(summary ->
             deleteConsumer(
                 entry, furthestBehind(entry.topic(), summary).equals(Optional.of(entry))))

@@ -8,7 +8,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
-import io.kringle.pubsub.messages.ConsumerMessage.FailedMessage;
+import io.kringle.pubsub.messages.ConsumerMessage.ConsumerState;
 import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -32,6 +31,8 @@ public final class TopicInspector {
 
   private final TopicsContext context;
   private final TopicIndex index;
+
+  private record Progress(ConsumerState state, long offset, long lag, Optional<String> keyPrefix) {}
 
   TopicInspector(TopicsContext context, TopicIndex index) {
     this.context = context;
@@ -80,7 +81,8 @@ public final class TopicInspector {
 
   /** Describes a topic; empty if it does not exist. */
   public Async<Optional<TopicStatus>> describe(String topic) {
-    return summary(LedgerName.of(topic))
+    return context
+        .describe(LedgerName.of(topic))
         .then(messages -> index.consumers(topic, "").then(page -> status(topic, messages, page)))
         .map(status -> Optional.of(status).filter(TopicInspector::exists));
   }
@@ -116,10 +118,6 @@ public final class TopicInspector {
         || !topic.retention().equals(Retention.DEFAULT);
   }
 
-  Async<Summary> summary(LedgerName ledger) {
-    return done -> context.ledgers().describe(ledger, context.ledgerTimeout(), done);
-  }
-
   static List<IndexEntry> ofKind(Kind kind, IndexPage page) {
     return page.entries().stream().filter(entry -> entry.kind() == kind).toList();
   }
@@ -128,8 +126,13 @@ public final class TopicInspector {
     return consumer(
         entry,
         messages,
-        (offset, members) ->
-            new TopicStatus.Durable(entry.name(), offset.low(), lag(offset, messages)));
+        found ->
+            new TopicStatus.Durable(
+                entry.name(),
+                found.offset(),
+                found.lag(),
+                found.keyPrefix(),
+                stuck(found.state())));
   }
 
   Async<Optional<TopicStatus.Group>> group(IndexEntry entry, Summary messages) {
@@ -138,42 +141,57 @@ public final class TopicInspector {
             consumer(
                 entry,
                 messages,
-                (offset, members) ->
+                found ->
                     new TopicStatus.Group(
-                        entry.name(), offset.low(), lag(offset, messages), members, dead)));
+                        entry.name(),
+                        found.offset(),
+                        found.lag(),
+                        found.state().members(),
+                        dead,
+                        found.keyPrefix(),
+                        stuck(found.state()))));
+  }
+
+  private static Optional<TopicStatus.Stuck> stuck(ConsumerState state) {
+    return state
+        .stuck()
+        .map(message ->
+            new TopicStatus.Stuck(
+                message.sequence(),
+                Optional.of(message.key()).filter(key -> !key.isEmpty()),
+                message.failures(),
+                message.error()));
   }
 
   /** A token for the topic may not cover a dead-letter topic whose name is a hash. */
   private Async<Long> deadLetters(GroupName group) {
     Async<Long> count =
-        summary(LedgerName.of(group.deadLetters())).map(dead -> dead.last() - dead.first() + 1);
+        context
+            .describe(LedgerName.of(group.deadLetters()))
+            .map(dead -> dead.last() - dead.first() + 1);
     return done ->
         count.start(result ->
             done.accept(result.hasFailed(Failure.Kind.PERMISSION_DENIED) ? Result.ok(0L) : result));
   }
 
-  /** Describes a consumer from its offset and its number of members; empty if it has no offset. */
+  /** Describes a consumer; empty if it has no offset. */
   private <T> Async<Optional<T>> consumer(
-      IndexEntry entry, Summary messages, BiFunction<CommittedOffset, Integer, T> status) {
+      IndexEntry entry, Summary messages, Function<Progress, T> status) {
     return context
         .call(entry, new ReadConsumer(entry))
-        .map(state ->
+        .then(state ->
             state
                 .offset()
-                .map(offset -> status.apply(offset.in(messages.epochs()), state.members())));
+                .map(stored -> progress(entry, messages, state, stored.in(messages.epochs())))
+                .map(progress -> progress.map(status.andThen(Optional::of)))
+                .orElse(Async.of(Optional.empty())));
   }
 
-  private static long lag(CommittedOffset offset, Summary messages) {
-    long acknowledged =
-        offset.done().stream()
-            .filter(each -> each >= messages.first() && each <= messages.last())
-            .count();
-    long retried =
-        offset.aside().stream()
-            .map(FailedMessage::sequence)
-            .filter(each -> each >= messages.first() && each <= offset.low())
-            .count();
-    long retained = messages.last() - Math.max(offset.low(), messages.first() - 1);
-    return Math.max(0, retained - acknowledged) + retried;
+  private Async<Progress> progress(
+      IndexEntry entry, Summary messages, ConsumerState state, CommittedOffset offset) {
+    Optional<String> prefix = Optional.of(offset.keyPrefix()).filter(text -> !text.isEmpty());
+    return new MessageCounter(context, entry, offset)
+        .unacknowledged(messages.first() - 1, messages.last())
+        .map(lag -> new Progress(state, offset.passedUpTo(), lag, prefix));
   }
 }

@@ -34,6 +34,10 @@ final class DeliveryWindow {
     }
   }
 
+  boolean isEmpty() {
+    return first == null;
+  }
+
   boolean hasCapacity(SubscribeOptions options, int more) {
     return first == null
         || size < options.bufferMessages() && (long) bytes + more <= options.bufferBytes();

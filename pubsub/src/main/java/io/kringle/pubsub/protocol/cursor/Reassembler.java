@@ -4,6 +4,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.support.ChunkManifest;
+import io.kringle.pubsub.protocol.support.TopicsContext;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -14,14 +15,16 @@ import java.util.Optional;
 final class Reassembler {
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-  private final TopicSource source;
+  private final TopicsContext context;
+  private final String topic;
   private final boolean isForManifests;
   private Optional<NumberedMessage> whole = Optional.empty();
   private boolean isInFlight;
 
   /** Creates a reassembler; if {@code isForManifests}, manifests are delivered as they are. */
-  Reassembler(TopicSource source, boolean isForManifests) {
-    this.source = source;
+  Reassembler(TopicsContext context, String topic, boolean isForManifests) {
+    this.context = context;
+    this.topic = topic;
     this.isForManifests = isForManifests;
   }
 
@@ -56,10 +59,9 @@ final class Reassembler {
       return;
     }
     isInFlight = true;
-    source
-        .context()
+    context
         .chunks()
-        .read(source.topic(), item.payload())
+        .read(topic, item.payload())
         .start(result -> {
           if (result instanceof Result.Ok<Optional<Bytes>> ok) {
             isInFlight = false;
@@ -67,7 +69,7 @@ final class Reassembler {
                 ok.value().map(bytes -> new NumberedMessage(item.sequence(), bytes, item.time()));
             (whole.isPresent() ? here : gone).run();
           } else {
-            source.context().after(RETRY_DELAY, () -> retry(again));
+            context.after(RETRY_DELAY, () -> retry(again));
           }
         });
   }

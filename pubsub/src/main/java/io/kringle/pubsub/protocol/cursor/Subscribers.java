@@ -5,43 +5,57 @@ import io.kringle.SubscribeOptions.Start;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
+import io.kringle.pubsub.RemoteSubscriber;
 import io.kringle.pubsub.TopicOperations.Subscriber;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.messages.ConsumerMessage.Attempts;
+import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.Kind;
-import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.durable.DurableSubscription;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.support.TopicsContext;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Queue;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Holds this node's subscribers of one topic. A subscriber is confirmed once the node is connected
- * to the root and the start position is known. From then on, its {@link TopicCursor} misses
- * nothing.
+ * to the root and the start position is known. From then on, its {@link Cursor} misses nothing.
  */
 public final class Subscribers {
 
-  private final TopicSource source;
+  /** A filter costs nothing for the messages that it leaves out, so more of them may subscribe. */
+  private static final int FILTERS_PER_SUBSCRIBER = 10;
+
   private final TopicsContext context;
+  private final String topic;
+  private final Cursor.Factory cursors;
   private final DurableSubscriptions durables;
   private final Runnable emptied;
   private final List<Local> all = new ArrayList<>();
-  private final Queue<NumberedMessage> deliveries = new ArrayDeque<>(1);
-  private boolean delivering;
+
+  /** At most so many subscribers, at the end of {@link #all}, wait for a connection. */
+  private int unconnected;
+
+  private int filters;
 
   /** Creates an empty set; {@code emptied} runs when the last subscriber is removed. */
-  public Subscribers(TopicSource source, DurableSubscriptions durables, Runnable emptied) {
-    this.source = source;
+  Subscribers(
+      TopicsContext context,
+      String topic,
+      Cursor.Factory cursors,
+      DurableSubscriptions durables,
+      Runnable emptied) {
+    this.context = context;
+    this.topic = topic;
+    this.cursors = cursors;
     this.durables = durables;
-    this.context = source.context();
     this.emptied = emptied;
   }
 
@@ -53,30 +67,34 @@ public final class Subscribers {
     return all.size();
   }
 
-  /** Returns the confirmed subscribers. */
+  /** Returns the confirmed subscribers that may accept anycasts. */
   public List<Local> active() {
-    return all.stream().filter(Local::isActive).toList();
+    return all.stream().filter(local -> local.isActive() && !local.isFiltered()).toList();
   }
 
   public void add(
       Subscriber subscriber, SubscribeOptions options, Consumer<Result<Subscription>> done) {
-    if (all.size() >= context.config().maxSubscribers()) {
+    if (all.size() - filters + filters / FILTERS_PER_SUBSCRIBER
+        >= context.config().maxSubscribers()) {
       String reason =
           "this node has %d subscribers of %s, which is kringle.topics.max-subscribers"
-              .formatted(all.size(), source.topic());
+              .formatted(all.size(), topic);
       context.fail(done, Failure.Kind.OVERLOADED, reason);
       return;
     }
     Local local = new Local(subscriber, options, done);
     all.add(local);
+    unconnected++;
+    filters += local.isFiltered() ? 1 : 0;
     local.timeout = context.after(TopicsConfig.SUBSCRIBE_TIMEOUT, local::giveUp);
   }
 
   /** Confirms waiting subscribers. All messages after {@code last} will reach this node. */
   public void connected(long last) {
-    for (Local local : List.copyOf(all)) {
-      local.connected(last);
-    }
+    List<Local> waiting =
+        List.copyOf(all.subList(Math.max(0, all.size() - unconnected), all.size()));
+    unconnected = 0;
+    waiting.forEach(local -> local.connected(last));
   }
 
   /** Fails the waiting subscribers, and ends the confirmed ones. */
@@ -93,29 +111,12 @@ public final class Subscribers {
   }
 
   private void remove(Local local) {
-    if (all.remove(local) && all.isEmpty()) {
-      emptied.run();
-    }
-  }
-
-  /** Delivers a message to all subscribers. Reentrant calls are queued, so all see one order. */
-  public void deliver(NumberedMessage message) {
-    deliveries.add(message);
-    if (delivering) {
-      return;
-    }
-    delivering = true;
-    for (NumberedMessage next = deliveries.poll(); next != null; next = deliveries.poll()) {
-      for (Local local : List.copyOf(all)) {
-        local.cursor.onMessage(next);
+    if (all.remove(local)) {
+      filters -= local.isFiltered() ? 1 : 0;
+      if (all.isEmpty()) {
+        emptied.run();
       }
     }
-    delivering = false;
-  }
-
-  /** Lets cursors read from the ledger the messages that will not arrive through the tree. */
-  public void advance() {
-    List.copyOf(all).forEach(local -> local.cursor.advance());
   }
 
   public void checkInvariants() {
@@ -123,10 +124,10 @@ public final class Subscribers {
   }
 
   /** One local subscriber. */
-  public final class Local implements Subscription {
+  public final class Local implements Subscription, DurableSubscription.Owner, Cursor.Owner {
     private final Subscriber subscriber;
     private final SubscribeOptions options;
-    private final TopicCursor cursor;
+    private final Cursor cursor;
     private final @Nullable DurableSubscription durable;
 
     /** Receives the confirmation; null once that is due, or the subscription has ended. */
@@ -143,24 +144,34 @@ public final class Subscribers {
       this.subscriber = subscriber;
       this.options = options;
       this.durable = options.durable().map(this::durable).orElse(null);
-      Runnable settled = durable == null ? () -> {} : durable::progress;
-      this.cursor = new TopicCursor(source, subscriber, options, settled, this::cutOff);
+      this.cursor = cursors.create(this, options);
       this.waiting = done;
     }
 
     private DurableSubscription durable(String name) {
       return new DurableSubscription(
-          context,
-          durables,
-          new IndexEntry(Kind.DURABLE, source.topic(), name),
-          subscriber.client(),
-          this::settled,
-          this::epoch,
-          this::cutOff);
+          context, durables, new IndexEntry(Kind.DURABLE, topic, name), subscriber.client(), this);
     }
 
+    @Override
     public Subscriber subscriber() {
       return subscriber;
+    }
+
+    @Override
+    public void acknowledged() {
+      if (durable != null) {
+        durable.progress();
+      }
+    }
+
+    @Override
+    public String keyPrefix() {
+      return options.keyPrefix();
+    }
+
+    private boolean isFiltered() {
+      return !options.keyPrefix().isEmpty();
     }
 
     public boolean isCancelled() {
@@ -189,7 +200,7 @@ public final class Subscribers {
         positioned(done);
       } else {
         cancel(() -> {});
-        String reason = "timed out connecting to the leader of topic " + source.topic();
+        String reason = "timed out connecting to the leader of topic " + topic;
         done.accept(Result.failed(Failure.Kind.TIMEOUT, reason));
       }
     }
@@ -206,14 +217,17 @@ public final class Subscribers {
       DurableSubscription taking = durable;
       Start from = options.from();
       OptionalInt given = subscriber.epoch();
+      OptionalLong known = subscriber.seek();
       if (taking == null) {
         cursor.seek(from, given, last, () -> positioned(done));
       } else {
         taking.acquire(
             (stored, take) -> {
+              long seek = stored.map(CommittedOffset::seek).orElse(known.orElse(0));
+              subscriber.sought(seek);
               if (stored.isEmpty()) {
                 cursor.seek(from, given, last, take);
-              } else if (from instanceof Start.Resume) {
+              } else if (from instanceof Start.Resume && known.orElse(seek) == seek) {
                 // A subscriber that resumes by number alone was last connected in the stored epoch.
                 cursor.seek(from, OptionalInt.of(given.orElse(stored.get().epoch())), last, take);
               } else {
@@ -227,11 +241,22 @@ public final class Subscribers {
 
     @Override
     public long published() {
-      return Math.max(Math.max(lastAtStart, source.log().last()), cursor.next() - 1);
+      return Math.max(lastAtStart, cursor.published());
     }
 
-    private int epoch() {
-      return cursor.epoch();
+    @Override
+    public boolean isBehind() {
+      return cursor.position() < published();
+    }
+
+    @Override
+    public int epoch() {
+      return cursor.epoch;
+    }
+
+    @Override
+    public Optional<Attempts> current() {
+      return subscriber.current();
     }
 
     private void positioned(Consumer<Result<Subscription>> done) {
@@ -250,18 +275,28 @@ public final class Subscribers {
       cursor.open();
     }
 
-    private void cutOff(Failure reason) {
+    @Override
+    public void cutOff(Failure reason) {
+      end(reason, () -> subscriber.ended(reason));
+    }
+
+    @Override
+    public void superseded(RemoteSubscriber.Client client, Failure reason) {
+      end(reason, () -> subscriber.superseded(client, reason));
+    }
+
+    private void end(Failure reason, Runnable notice) {
       Consumer<Result<Subscription>> done = waiting;
       cancel(() -> {});
       context.later(
-          done == null ? () -> notifyEnded(reason) : () -> done.accept(Result.failed(reason)));
+          done == null ? () -> notifyEnded(notice) : () -> done.accept(Result.failed(reason)));
     }
 
-    private void notifyEnded(Failure reason) {
+    private void notifyEnded(Runnable notice) {
       try {
-        subscriber.ended(reason);
+        notice.run();
       } catch (RuntimeException thrown) {
-        context.subscriberFailed(source.topic(), "the end of its subscription", thrown);
+        context.subscriberFailed(topic, "the end of its subscription", thrown);
       }
     }
 

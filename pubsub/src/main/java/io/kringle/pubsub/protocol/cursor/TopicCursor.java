@@ -1,18 +1,15 @@
 package io.kringle.pubsub.protocol.cursor;
 
-import io.kringle.MissedMessages;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.SubscribeOptions.WhenSlow;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
-import io.kringle.pubsub.TopicOperations.Event;
-import io.kringle.pubsub.TopicOperations.Subscriber;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.support.PageFetcher;
-import io.kringle.pubsub.protocol.support.RelaySubscriber;
 import io.kringle.replication.LedgerEpochs;
+import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
 import java.time.Duration;
 import java.util.Optional;
@@ -20,93 +17,48 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
- * Tracks one subscriber's position in a topic, and delivers the messages from there.
+ * The cursor of a subscriber on a node that takes part in the topic's tree.
  *
  * <p>Messages come from the node's memory if they are there, and otherwise from ledger pages. One
  * code path thus serves subscribers that start in the past, lag or keep up, and there is no switch
  * between catching up and live delivery.
  *
- * <p>Invariants:
- *
- * <ol>
- *   <li>{@code next} only grows within an epoch of the topic. Only message {@code next} is
- *       delivered, which advances {@code next}, so messages arrive in order and once.
- *   <li>If {@code next} skips messages, {@code [missedFrom, next)} is reported before the next
- *       delivery.
- *   <li>Unacknowledged messages stay within {@link SubscribeOptions}. At most one more page is
- *       held, within the bound of {@link PageFetcher}.
- *   <li>A cursor that has caught up and has no unacknowledged messages holds nothing.
- * </ol>
+ * <p>It holds at most one page, within the bound of {@link PageFetcher}. A cursor that has caught
+ * up and has no unacknowledged messages holds nothing.
  */
-final class TopicCursor {
-
+final class TopicCursor extends Cursor {
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-  private static final long NONE = -1;
-
-  private final TopicSource source;
+  private final TreeCursors all;
   private final TopicLog log;
-  private final Subscriber subscriber;
-  private final SubscribeOptions options;
-  private final Runnable settled;
-  private final Consumer<Failure> cutOff;
-  private final DeliveryWindow outstanding = new DeliveryWindow();
   private final OpenPage page;
-  private final Reassembler reassembler;
-  private long next;
 
-  /** The epoch of the topic to which all numbers here refer. */
-  private int epoch;
+  /** The large message whose key has matched the filter, or 0. */
+  private long matched;
 
-  /** The first missed sequence number that has not been reported, or {@link #NONE}. */
-  private long missedFrom = NONE;
-
-  /** The first of the reported gaps after the last delivery, or {@link #NONE}. */
-  private long reportedFrom = NONE;
-
-  private boolean isOpen;
-  private boolean isClosed;
   private boolean isReading;
-  private boolean isAdvancing;
   private boolean hasCaughtUp;
 
-  /**
-   * Creates a closed cursor.
-   *
-   * @param settled called after each acknowledgement
-   * @param cutOff called once if the subscriber is disconnected for being slow
-   */
-  TopicCursor(
-      TopicSource source,
-      Subscriber subscriber,
-      SubscribeOptions options,
-      Runnable settled,
-      Consumer<Failure> cutOff) {
-    this.source = source;
-    this.log = source.log();
-    this.subscriber = subscriber;
-    this.options = options;
-    this.settled = settled;
-    this.cutOff = cutOff;
-    this.page = new OpenPage(source.context().pages());
-    this.reassembler = new Reassembler(source, subscriber instanceof RelaySubscriber);
+  /** Whether {@link TreeCursors} keeps its position, so that {@code next} is out of date. */
+  private boolean isResting;
+
+  TopicCursor(TreeCursors all, Owner owner, SubscribeOptions options) {
+    super(all.context, all.topic, owner, options);
+    this.all = all;
+    this.log = all.log;
+    this.page = new OpenPage(context.pages());
   }
 
-  /**
-   * Determines the start position, retrying indefinitely. It may be repeated until the cursor
-   * opens.
-   *
-   * @param readIn the epoch in which the position {@code from} was read, if that is known
-   * @param last all messages after this sequence number will reach this node
-   * @param positioned called when the position is known, unless the cursor is closed first
-   */
+  private boolean isFiltered() {
+    return !options.keyPrefix().isEmpty();
+  }
+
+  @Override
   void seek(Start from, OptionalInt readIn, long last, Runnable positioned) {
-    missedFrom = NONE;
     page.close();
     switch (from) {
       case Start.Now _ -> {
-        next = last + 1;
-        enter(log.epochs());
+        startAt(last + 1, log.epochs());
         positioned.run();
       }
       case Start.After after -> seekAfter(Optional.of(after.sequence()), readIn, positioned);
@@ -119,11 +71,11 @@ final class TopicCursor {
     if (isClosed) {
       return;
     }
-    source.read(
+    readPage(
         given.orElse(0L),
         result -> {
           if (!(result instanceof Result.Ok<Ledgers.Page> ok)) {
-            source.context().after(RETRY_DELAY, () -> seekAfter(given, readIn, positioned));
+            context.after(RETRY_DELAY, () -> seekAfter(given, readIn, positioned));
           } else if (!isClosed) {
             seekInPage(ok.value(), given, readIn);
             positioned.run();
@@ -131,9 +83,19 @@ final class TopicCursor {
         });
   }
 
+  /** After the loss of a server, thousands of filters resume from about the same position. */
+  private void readPage(long after, Consumer<Result<Ledgers.Page>> done) {
+    if (isFiltered()) {
+      context.pages().readShared(LedgerName.of(topic), after, done);
+    } else {
+      context.pages().read(LedgerName.of(topic), after, done);
+    }
+  }
+
   private void seekInPage(Ledgers.Page first, Optional<Long> given, OptionalInt readIn) {
-    next = given.map(after -> validPart(after, readIn, first) + 1).orElse(first.first());
-    enter(first.epochs());
+    startAt(
+        given.map(after -> validPart(after, readIn, first) + 1).orElse(first.first()),
+        first.epochs());
     if (given.isEmpty() || given.get() == next - 1) {
       take(first);
       page.keep();
@@ -148,52 +110,37 @@ final class TopicCursor {
     return valid <= topic.last() ? valid : topic.epochs().currentStartsAfter(topic.last());
   }
 
-  private void enter(LedgerEpochs epochs) {
-    epoch = epochs.current();
-    subscriber.entered(epochs);
+  @Override
+  long position() {
+    return isResting ? all.position() : next - 1;
   }
 
-  int epoch() {
-    return epoch;
+  @Override
+  long published() {
+    return Math.max(log.last(), position());
   }
 
-  void open() {
-    isOpen = !isClosed;
-    advance();
-  }
-
-  long next() {
-    return next;
-  }
-
-  /**
-   * Returns the sequence number up to which all messages are acknowledged or known to be missed. A
-   * notice has no acknowledgement, so only that of the next message proves that it has arrived.
-   */
-  long doneUpTo() {
-    long undelivered = missedFrom == NONE ? next : missedFrom;
-    return outstanding.first(reportedFrom == NONE ? undelivered : reportedFrom) - 1;
-  }
-
+  @Override
   void close() {
-    isOpen = false;
-    isClosed = true;
+    wake();
+    super.close();
     page.close();
-    reassembler.drop();
-    outstanding.dropAfter(0);
+    all.remove(this);
   }
 
-  /** Goes back to the first number that a later epoch uses again, if there is such an epoch. */
-  private void follow(LedgerEpochs epochs) {
-    if (isOpen && epochs.current() > epoch) {
-      long kept = epochs.lastKeptOf(epoch);
-      next = Math.min(next - 1, kept) + 1;
-      missedFrom = missedFrom < next ? missedFrom : NONE;
-      reportedFrom = reportedFrom < next ? reportedFrom : NONE;
-      outstanding.dropAfter(kept);
-      reassembler.drop();
+  /** Takes the position back from {@link TreeCursors}. */
+  void wake() {
+    if (isResting) {
+      next = all.position() + 1;
+      isResting = false;
+      all.woken(this);
+    }
+  }
+
+  private void enter(LedgerEpochs epochs) {
+    if (follow(epochs)) {
+      matched = 0;
       page.close();
-      enter(epochs);
     }
   }
 
@@ -212,29 +159,58 @@ final class TopicCursor {
     }
   }
 
-  /** Delivers the available messages while the window has capacity. */
-  void advance() {
-    if (isAdvancing) {
-      return;
-    }
-    isAdvancing = true;
-    follow(log.epochs());
+  @Override
+  void deliverAvailable() {
+    wake();
+    enter(log.epochs());
     boolean proceeds = isOpen;
     while (proceeds) {
       Optional<NumberedMessage> message = find();
-      boolean hasCapacity =
-          outstanding.hasCapacity(options, message.map(reassembler::size).orElse(0));
-      if (hasCapacity) {
-        notifyMissed();
-      }
-      proceeds = message.isPresent() && hasCapacity && isOpen && isWhole(message.get());
-      if (proceeds) {
-        deliver(message.get());
-        proceeds = isOpen;
-      }
+      proceeds =
+          makeRoom(message.map(reassembler::size).orElse(0))
+              && message.isPresent()
+              && offer(message.get())
+              && isOpen;
     }
-    isAdvancing = false;
-    readIfBehind();
+  }
+
+  /** Delivers a message or filters it out; false if that needs a read. */
+  private boolean offer(NumberedMessage message) {
+    if (!isFiltered() || matched == next) {
+      return tryDeliver(message);
+    }
+    Optional<String> key = context.keys().find(topic, message.payload());
+    if (key.isEmpty()) {
+      readKey(message);
+      return false;
+    }
+    if (key.get().startsWith(options.keyPrefix())) {
+      matched = next;
+      return tryDeliver(message);
+    }
+    next++;
+    return true;
+  }
+
+  private void readKey(NumberedMessage large) {
+    if (isReading) {
+      return;
+    }
+    isReading = true;
+    int asked = epoch;
+    context
+        .keys()
+        .read(topic, large.payload())
+        .start(key -> {
+          if (!(key instanceof Result.Ok<Optional<String>> ok)) {
+            context.after(RETRY_DELAY, this::readAgain);
+          } else if (ok.value().isPresent()) {
+            readAgain();
+          } else {
+            isReading = false;
+            chunkIsGone(asked, large.sequence());
+          }
+        });
   }
 
   private Optional<NumberedMessage> find() {
@@ -250,68 +226,23 @@ final class TopicCursor {
     return page.find(next);
   }
 
-  /** Returns false for a manifest, and starts to reassemble its message. */
-  private boolean isWhole(NumberedMessage message) {
-    boolean isManifest = reassembler.isManifest(message);
-    if (isManifest) {
-      int asked = epoch;
-      reassembler.begin(
-          message,
-          () -> reassembled(asked),
-          () -> chunkIsGone(asked, message.sequence()),
-          this::advance);
-    }
-    return !isManifest;
-  }
-
-  private void reassembled(int asked) {
-    if (asked != epoch) {
-      reassembler.drop();
-    }
-    advance();
-  }
-
-  private void chunkIsGone(int asked, long sequence) {
-    if (isOpen && asked == epoch && next == sequence) {
-      miss(sequence + 1);
-    }
-    advance();
-  }
-
-  /** An exception from the subscriber affects neither the node nor other subscribers. */
-  private void deliver(NumberedMessage message) {
-    next = message.sequence() + 1;
-    source.context().counters().delivered++;
-    reassembler.drop();
-    long first = reportedFrom == NONE ? message.sequence() : reportedFrom;
-    reportedFrom = NONE;
-    var delivery = new DeliveryWindow.Delivery(first, message.payload().size());
-    outstanding.add(delivery);
-    try {
-      Event event =
-          new Event(source.topic(), message.sequence(), message.payload(), message.time(), 1);
-      subscriber.received(event, () -> acknowledge(delivery));
-    } catch (RuntimeException thrown) {
-      source.context().subscriberFailed(source.topic(), "message " + message.sequence(), thrown);
-      acknowledge(delivery);
-    }
-  }
-
-  private void acknowledge(DeliveryWindow.Delivery delivery) {
-    if (outstanding.acknowledge(delivery)) {
-      settled.run();
-      advance();
-    }
-  }
-
-  private void readIfBehind() {
+  @Override
+  void advanced() {
     boolean isBehind = next <= log.last();
-    hasCaughtUp = hasCaughtUp || isOpen && !isBehind && page.isEmpty();
+    hasCaughtUp = hasCaughtUp || (isOpen && !isBehind && page.isEmpty());
     boolean isLoaded = !page.isEmpty() || remembered().isPresent();
-    if (isOpen && isBehind && !isLoaded && !isReading && outstanding.hasCapacity(options, 0)) {
+    if (!isOpen || isLoaded || isReading) {
+      return;
+    }
+    if (isBehind && outstanding.hasCapacity(options, 0)) {
       isReading = true;
       int asked = epoch;
-      source.read(next - 1, result -> read(asked, result));
+      readPage(next - 1, result -> read(asked, result));
+    } else if (!isBehind
+        && isFiltered()
+        && !hasUnreportedGap()
+        && epoch == log.epochs().current()) {
+      isResting = all.tryRest(this);
     }
   }
 
@@ -322,7 +253,7 @@ final class TopicCursor {
     }
     long before = next;
     if (result instanceof Result.Ok<Ledgers.Page> ok) {
-      follow(ok.value().epochs());
+      enter(ok.value().epochs());
       if (asked == epoch && ok.value().epochs().current() == epoch) {
         take(ok.value());
       }
@@ -333,7 +264,7 @@ final class TopicCursor {
       advance();
       page.keep();
     } else {
-      source.context().after(RETRY_DELAY, this::readAgain);
+      context.after(RETRY_DELAY, this::readAgain);
     }
   }
 
@@ -347,25 +278,6 @@ final class TopicCursor {
       miss(some.first());
     }
     page.open(some, next);
-  }
-
-  private void miss(long upTo) {
-    source.context().counters().skipped += upTo - next;
-    missedFrom = missedFrom == NONE ? next : missedFrom;
-    next = upTo;
-  }
-
-  private void notifyMissed() {
-    if (missedFrom != NONE) {
-      MissedMessages missed = new MissedMessages(source.topic(), missedFrom, next - missedFrom);
-      reportedFrom = reportedFrom == NONE ? missedFrom : reportedFrom;
-      missedFrom = NONE;
-      try {
-        subscriber.missed(missed);
-      } catch (RuntimeException thrown) {
-        source.context().subscriberFailed(source.topic(), "the notice of " + missed, thrown);
-      }
-    }
   }
 
   /** Applies the slow-subscriber policy, unless the cursor is only waiting for a read. */
@@ -383,19 +295,19 @@ final class TopicCursor {
     }
     String reason =
         "a subscriber of %s is too slow: message %d was unacknowledged when message %d arrived"
-            .formatted(source.topic(), outstanding.first(next), log.last());
-    cutOff.accept(Failure.of(Failure.Kind.OVERLOADED, reason));
+            .formatted(topic, outstanding.first(next), log.last());
+    owner.cutOff(Failure.of(Failure.Kind.OVERLOADED, reason));
   }
 
   private boolean isTooFarBehind(long from) {
     return from <= log.history().base()
         || log.last() - from >= options.bufferMessages()
-        || from < log.last() && log.history().bytesFrom(from) > options.bufferBytes();
+        || (from < log.last() && log.history().bytesFrom(from) > options.bufferBytes());
   }
 
+  @Override
   void checkInvariants() {
-    outstanding.checkInvariants(options);
-    Invariant.holds(missedFrom <= next, "a gap lies ahead of its cursor", source.topic(), next);
-    Invariant.holds(!isClosed || !isOpen && page.isEmpty(), "a closed cursor is still in use");
+    super.checkInvariants();
+    Invariant.holds(!isClosed || page.isEmpty(), "a closed cursor has a page");
   }
 }

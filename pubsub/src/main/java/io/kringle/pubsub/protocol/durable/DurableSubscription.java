@@ -5,10 +5,12 @@ import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.pubsub.RemoteSubscriber.Client;
 import io.kringle.pubsub.messages.ConsumerMessage;
+import io.kringle.pubsub.messages.ConsumerMessage.Attempts;
 import io.kringle.pubsub.messages.ConsumerMessage.Commit;
 import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.messages.ConsumerMessage.ReadConsumer;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
+import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.pubsub.protocol.support.ConfirmationDeadline;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.service.LeaderRequest;
@@ -17,8 +19,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 
 /**
  * Acquires a durable subscription for one subscriber, commits its offset, and detects a takeover.
@@ -38,6 +38,7 @@ import java.util.function.LongSupplier;
  *   <li>A request that a client has abandoned may still take over from its later one. The former
  *       holder then gets no notice, and its next commit tells it to reconnect.
  *   <li>A client that reconnects does not take the subscription back from its successor.
+ *   <li>A seek acts as a takeover by the same client, so the subscriber reconnects to its offset.
  * </ol>
  *
  * <p>Invariants: the committed offset never exceeds the acknowledged messages. One write is in
@@ -46,6 +47,10 @@ import java.util.function.LongSupplier;
 public final class DurableSubscription {
   private static final int COMMIT_THRESHOLD = 256;
   private static final int POLL_INTERVAL = 30;
+
+  /** Replaces the interval of polls while a message is unacknowledged. */
+  private static final int REPORT_INTERVAL = 5;
+
   private static final Duration TICK = Duration.ofSeconds(1);
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
@@ -58,9 +63,7 @@ public final class DurableSubscription {
   private final IndexEntry consumer;
   private final long subscriber;
   private final boolean isReconnecting;
-  private final LongSupplier offset;
-  private final IntSupplier epoch;
-  private final Consumer<Failure> lost;
+  private final Owner owner;
   private final ConfirmationDeadline deadline;
   private Timer timer = Timer.NONE;
 
@@ -78,32 +81,45 @@ public final class DurableSubscription {
   private boolean isWriting;
   private boolean isClosed;
 
+  /** The subscriber for which the subscription is held. */
+  public interface Owner {
+    /** Returns the sequence number up to which all messages are acknowledged. */
+    long settled();
+
+    /** Returns the topic's epoch, to which that number refers. */
+    int epoch();
+
+    /** Returns its filter. */
+    String keyPrefix();
+
+    /** Returns the oldest unacknowledged message. */
+    Optional<Attempts> current();
+
+    /** Reports that the subscription is taken over, deleted, denied or cannot be acquired. */
+    void cutOff(Failure reason);
+
+    /** Replaces {@link #cutOff} if the subscription still belongs to this client. */
+    void superseded(Client client, Failure reason);
+  }
+
   /**
    * Creates a subscription that is not acquired yet.
    *
-   * @param client the remote client, if it has an id
-   * @param offset supplies the sequence number up to which all messages are acknowledged
-   * @param epoch supplies the topic's epoch, to which that number refers
-   * @param lost called once if the subscription is taken over, deleted, denied or cannot be
-   *     acquired
+   * @param client the client, if it has an id
    */
   public DurableSubscription(
       TopicsContext context,
       DurableSubscriptions durables,
       IndexEntry consumer,
       Optional<Client> client,
-      LongSupplier offset,
-      IntSupplier epoch,
-      Consumer<Failure> lost) {
+      Owner owner) {
     this.context = context;
     this.durables = durables;
     this.consumer = consumer;
     long random = 1 + context.world().random().nextLong(Long.MAX_VALUE);
     this.subscriber = client.map(known -> ofClient(known.number(), random)).orElse(random);
     this.isReconnecting = client.filter(Client::isReconnecting).isPresent();
-    this.offset = offset;
-    this.epoch = epoch;
-    this.lost = lost;
+    this.owner = owner;
     this.deadline = new ConfirmationDeadline(context.world());
   }
 
@@ -112,9 +128,19 @@ public final class DurableSubscription {
     return (long) (client & Integer.MAX_VALUE) << Integer.SIZE | random >>> Integer.SIZE | 1;
   }
 
+  /** Returns another number of the same client; of no client for {@link ConsumerMessage#NOBODY}. */
+  public static long sibling(long subscriber, long random) {
+    long next = ofClient(clientOf(subscriber), random);
+    return next == subscriber ? next ^ 2 : next;
+  }
+
+  private static int clientOf(long subscriber) {
+    return (int) (subscriber >>> Integer.SIZE);
+  }
+
   /** Whether two subscribers' numbers are those of attempts of one client. */
   public static boolean isSameClient(long one, long other) {
-    return one >>> Integer.SIZE == other >>> Integer.SIZE;
+    return clientOf(one) == clientOf(other);
   }
 
   /**
@@ -145,9 +171,9 @@ public final class DurableSubscription {
   /** The holder of an earlier epoch may be a predecessor that a restore has brought back. */
   private boolean isOfSuccessor(CommittedOffset stored) {
     return isReconnecting
-        && holder != ConsumerMessage.NOBODY
+        && !isSameClient(holder, ConsumerMessage.NOBODY)
         && !isSameClient(holder, subscriber)
-        && stored.epoch() == epoch.getAsInt();
+        && stored.epoch() == owner.epoch();
   }
 
   private void take(boolean exists, Runnable acquired, Runnable onConflict) {
@@ -198,8 +224,10 @@ public final class DurableSubscription {
         context.self(),
         subscriber,
         holder,
-        offset.getAsLong(),
-        epoch.getAsInt());
+        owner.settled(),
+        owner.epoch(),
+        owner.current(),
+        owner.keyPrefix());
   }
 
   private void again(Runnable attempt) {
@@ -214,7 +242,7 @@ public final class DurableSubscription {
 
   /** Called after each acknowledgement. */
   public void progress() {
-    if (offset.getAsLong() - committed >= COMMIT_THRESHOLD) {
+    if (owner.settled() - committed >= COMMIT_THRESHOLD) {
       commit();
     }
   }
@@ -222,7 +250,9 @@ public final class DurableSubscription {
   /** A commit of an unchanged offset writes nothing, and only asks for the holder. */
   private void tick() {
     timer = context.after(TICK, this::tick);
-    if (offset.getAsLong() != committed || ++idleTicks >= POLL_INTERVAL) {
+    if (owner.settled() != committed
+        || ++idleTicks >= POLL_INTERVAL
+        || (idleTicks >= REPORT_INTERVAL && owner.current().isPresent())) {
       commit();
     }
   }
@@ -247,16 +277,25 @@ public final class DurableSubscription {
         () -> isWriting = false);
   }
 
-  void lose() {
+  /** Handles the notice of a takeover, a deletion or a seek. */
+  void dismissed(TakenOver notice) {
+    holder = notice.holder();
+    lose();
+  }
+
+  private void lose() {
     stop();
-    String reason =
-        "the durable subscription '%s' to '%s' was taken over by another subscriber, or deleted";
-    lost.accept(
-        holder != subscriber && isSameClient(holder, subscriber)
-            ? Failure.of(
-                Failure.Kind.UNAVAILABLE, "another stream of this subscriber has taken over")
-            : Failure.of(
-                Failure.Kind.REFUSED, reason.formatted(consumer.name(), consumer.topic())));
+    if (isSameClient(holder, subscriber)) {
+      String reason =
+          "the subscription was moved, or another stream of this subscriber has taken over";
+      owner.superseded(
+          new Client(clientOf(subscriber), true), Failure.of(Failure.Kind.UNAVAILABLE, reason));
+    } else {
+      String reason =
+          "the durable subscription '%s' to '%s' was taken over by another subscriber, or deleted";
+      owner.cutOff(
+          Failure.of(Failure.Kind.REFUSED, reason.formatted(consumer.name(), consumer.topic())));
+    }
   }
 
   private void stop() {
@@ -267,7 +306,7 @@ public final class DurableSubscription {
 
   /** Commits the final offset, and runs {@code done} whether or not that succeeded. */
   public void close(Runnable done) {
-    if (!isClosed && isHeld && offset.getAsLong() != committed) {
+    if (!isClosed && isHeld && (owner.settled() != committed || owner.current().isPresent())) {
       context.call(consumer, request()).start(result -> done.run());
     } else {
       context.later(done);
@@ -293,9 +332,9 @@ public final class DurableSubscription {
   }
 
   private void onFailure(Failure failure, Runnable retry) {
-    if (isHeld ? failure.kind() == Failure.Kind.PERMISSION_DENIED : deadline.endsWith(failure)) {
+    if (isHeld ? ConfirmationDeadline.isFinal(failure) : deadline.endsWith(failure)) {
       stop();
-      lost.accept(failure);
+      owner.cutOff(failure);
     } else {
       retry.run();
     }

@@ -30,6 +30,7 @@ public final class DurableSubscriptions {
   }
 
   public void takenOver(TakenOver notice) {
-    Optional.ofNullable(held.get(notice.subscriber())).ifPresent(DurableSubscription::lose);
+    Optional.ofNullable(held.get(notice.subscriber()))
+        .ifPresent(former -> former.dismissed(notice));
   }
 }

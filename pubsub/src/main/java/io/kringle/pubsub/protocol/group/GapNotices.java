@@ -72,6 +72,10 @@ final class GapNotices {
             });
   }
 
+  boolean isEmpty() {
+    return gaps.isEmpty();
+  }
+
   void clear() {
     gaps.clear();
   }

@@ -3,7 +3,6 @@ package io.kringle.pubsub.protocol.group;
 import io.kringle.Finding;
 import io.kringle.MissedMessages;
 import io.kringle.SubscribeOptions;
-import io.kringle.SubscribeOptions.Start;
 import io.kringle.common.Failure;
 import io.kringle.common.LostWork;
 import io.kringle.common.Result;
@@ -27,6 +26,7 @@ import io.kringle.pubsub.messages.GroupMessage.ReportAck;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.pubsub.messages.StartNumbers;
 import io.kringle.pubsub.protocol.group.GroupMembers.Member;
 import io.kringle.pubsub.protocol.group.PendingMessages.Pending;
 import io.kringle.pubsub.protocol.support.BacklogHold;
@@ -60,7 +60,10 @@ import org.slf4j.Logger;
  *   <li>One member holds a message at a time. The message is redelivered only after that member has
  *       rejected it, left, died, fallen silent or timed out.
  *   <li>A message is neither claimed nor acknowledged before it is published.
- *   <li>First deliveries follow the order of the topic.
+ *   <li>First deliveries follow the order of the topic, unless a message waits for its {@linkplain
+ *       KeyOrder ordering key}.
+ *   <li>A message with a key counts as acknowledged only after a delivery of this dispatcher. So
+ *       once a key starts again from an earlier message, it leaves out none of the later ones.
  *   <li>A new dispatcher delivers nothing until the members have had time to report their messages,
  *       unless the committed offset says that none is in flight.
  *   <li>An acknowledgement is confirmed only after it is committed; until then the member repeats
@@ -74,7 +77,7 @@ public final class GroupDispatcher implements RelaySubscriber {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
   /** The time for which a member may be silent. */
-  private static final Duration LEASE = TopicsConfig.BEAT.multipliedBy(4);
+  static final Duration LEASE = TopicsConfig.BEAT.multipliedBy(4);
 
   private static final Failure ENDED =
       Failure.of(Failure.Kind.UNAVAILABLE, "the consumer group is starting again; retry");
@@ -91,6 +94,11 @@ public final class GroupDispatcher implements RelaySubscriber {
   private final DeadLetterTopic deadLetters;
   private final BacklogHold hold;
   private final GapNotices gaps;
+  private final GroupIntake intake;
+  private final FailingMessages failing;
+
+  /** Tells this dispatcher from the earlier ones of its group. */
+  private final long number;
 
   private @Nullable Subscription subscription;
 
@@ -106,6 +114,9 @@ public final class GroupDispatcher implements RelaySubscriber {
 
   private long dispatchFrom;
 
+  /** Until then, a member that has reported to an earlier dispatcher may report again. */
+  private long expectsMemberUntil;
+
   /** The latest {@linkplain LostWork suspect} that was delivered. Others wait until it is over. */
   private @Nullable Pending suspect;
 
@@ -118,6 +129,7 @@ public final class GroupDispatcher implements RelaySubscriber {
       TopicOperations topics,
       DeadLetterTopic deadLetters,
       int window,
+      String keyPrefix,
       Consumer<GroupDispatcher> onEnd) {
     GroupName name = deadLetters.name();
     this.service = service;
@@ -126,13 +138,18 @@ public final class GroupDispatcher implements RelaySubscriber {
     this.context = context;
     this.topics = topics;
     this.name = name;
-    this.progress = new GroupProgress(service, hold);
+    this.progress = new GroupProgress(service, hold, keyPrefix);
     this.members = new GroupMembers(context);
     this.pending = new PendingMessages(progress, members, context.payloads());
     this.deadLetters = deadLetters;
     this.hold = hold;
     this.gaps = new GapNotices(context, name, members);
+    this.intake =
+        new GroupIntake(context, service, name.topic(), progress, pending, gaps, this::dispatch);
+    this.failing = new FailingMessages(context, name, pending);
+    this.number = context.world().random().nextLong() | 1;
     this.dispatchFrom = context.world().now();
+    this.expectsMemberUntil = dispatchFrom;
   }
 
   /** Resumes from the committed offset, or creates the group with the given one. */
@@ -146,7 +163,10 @@ public final class GroupDispatcher implements RelaySubscriber {
     }
     service.after(TopicsConfig.BEAT, this::tick);
     SubscribeOptions options =
-        SubscribeOptions.DEFAULT.from(start(after)).buffer(window, PendingMessages.MAX_BYTES);
+        SubscribeOptions.DEFAULT
+            .from(StartNumbers.start(after))
+            .keyPrefix(progress.keyPrefix())
+            .buffer(window, PendingMessages.MAX_BYTES);
     // A new group takes space from the token of its first member.
     String token = service.tokens().caller();
     topics.subscribe(
@@ -154,13 +174,6 @@ public final class GroupDispatcher implements RelaySubscriber {
         this,
         options,
         result -> service.tokens().runAs(token, () -> subscribed(result, committed.isEmpty())));
-  }
-
-  private static Start start(long after) {
-    if (after == MemberReport.FROM_NOW) {
-      return new Start.Now();
-    }
-    return after == MemberReport.FROM_OLDEST ? new Start.Oldest() : new Start.After(after);
   }
 
   private void subscribed(Result<Subscription> result, boolean isNew) {
@@ -174,7 +187,9 @@ public final class GroupDispatcher implements RelaySubscriber {
       if (isNew) {
         progress.begin(ok.value().settled());
       }
+      progress.followFilter(() -> gaps.isEmpty() && !hasEnded ? ok.value().settled() : 0);
       progress.aside().headMap(progress.low() + 1).values().forEach(pending::restore);
+      intake.order.restore();
 
       progress.write(this::stored);
     }
@@ -228,7 +243,7 @@ public final class GroupDispatcher implements RelaySubscriber {
     if (hasEnded || progress.isDone(event.sequence())) {
       done.run();
     } else {
-      pending.add(event.sequence(), event.payload(), event.time(), done);
+      intake.add(new Ledgers.Item(event.sequence(), event.payload(), event.time()), done);
       dispatch();
     }
   }
@@ -256,21 +271,30 @@ public final class GroupDispatcher implements RelaySubscriber {
       open.complete(Result.failed(endReason));
     } else if (!isOpen) {
       open.hold(this, () -> report(report, open));
+    } else if (isForAnother(report.dispatcher())) {
+      expectsMemberUntil = context.world().now() + LEASE.toNanos();
+      open.respondNow(new ReportAck(ConsumerMessage.NOBODY, number, false, progress.seek()));
     } else if (members.isFullFor(report)) {
       String reason = name + " already has the maximum number of members for a consumer group";
       open.complete(Result.failed(Failure.Kind.OVERLOADED, reason));
     } else {
+      expectsMemberUntil = context.world().now();
       members.heard(report).ifPresent(member -> apply(report, member));
-      progress.write(refusal -> confirm(refusal, open));
+      progress.write(refusal -> confirm(report, refusal, open));
       dispatch();
     }
+  }
+
+  private boolean isForAnother(long dispatcher) {
+    return dispatcher != 0 && dispatcher != number;
   }
 
   /** Frees the capacity of a member before its next report commits the acknowledgements. */
   void handled(Peer from, GroupMessage.Handled handled) {
     members
         .find(from.id(), handled.member())
-        .filter(member -> handled.epoch() == epochs.current())
+        .filter(
+            member -> handled.epoch() == epochs.current() && !isForAnother(handled.dispatcher()))
         .ifPresent(member ->
             service.guard(() -> {
               handled.sequences().stream()
@@ -283,8 +307,10 @@ public final class GroupDispatcher implements RelaySubscriber {
   private void acknowledged(Member member, long sequence) {
     member.progress.finished();
     member.inFlight.remove(sequence);
-    if (progress.done(sequence)) {
-      pending.remove(sequence);
+    Pending message = pending.get(sequence);
+    // After a late acknowledgement, the key's next message would run beside the redelivery.
+    if (message == null || !message.hasKey() || !message.isHeldByOtherThan(member)) {
+      intake.finish(sequence);
     }
   }
 
@@ -326,13 +352,22 @@ public final class GroupDispatcher implements RelaySubscriber {
     return sequences.stream().filter(sequence -> sequence <= kept).toList();
   }
 
-  private void confirm(Optional<Failure> refusal, OpenRequest<ReportAck> open) {
+  private void confirm(
+      MemberReport report, Optional<Failure> refusal, OpenRequest<ReportAck> open) {
     if (refusal.isEmpty()) {
-      open.respondNow(new ReportAck(ConsumerMessage.NOBODY));
+      open.respondNow(
+          new ReportAck(ConsumerMessage.NOBODY, number, hasRevoked(report), progress.seek()));
       dispatch();
     } else {
       open.complete(Result.failed(refusal.get()));
     }
+  }
+
+  private boolean hasRevoked(MemberReport report) {
+    return members
+        .find(report.node().id(), report.member())
+        .map(member -> !report.delayed().stream().allMatch(member.inFlight::containsKey))
+        .orElse(true);
   }
 
   /**
@@ -357,8 +392,10 @@ public final class GroupDispatcher implements RelaySubscriber {
   /** Counts a failed delivery, and schedules a retry with jitter while other messages proceed. */
   private void failed(Member member, FailureReason reason) {
     long sequence = reason.sequence();
+    long begun = member.inFlight.getOrDefault(sequence, 0L);
     Pending message = pending.revoke(sequence, member).orElse(null);
     if (message != null) {
+      failing.add(message, begun, reason.text());
       message.isFinal = reason.isFinal();
       message.losses = reason.isLost() ? message.losses + 1 : 0;
       culprit = LostWork.isCulprit(message.losses) ? message : culprit;
@@ -367,13 +404,13 @@ public final class GroupDispatcher implements RelaySubscriber {
               ? Optional.empty()
               : Optional.of(
                   new LastFailure(context.world().wallClock(), member.name, reason.text()));
-      if (progress.setAside(
-          new FailedMessage(
-              sequence, message.failures, message.last, message.losses, message.isFinal))) {
-        pending.setAside(message);
-      }
       long mean = message.isFinal ? 0 : member.pauseMillis(message.failures);
       delay(message, Duration.ofMillis(mean / 2 + context.world().random().nextLong(mean + 1)));
+      if (message.hasKey()) {
+        intake.order.failed(message);
+      } else if (progress.setAside(message.asFailed())) {
+        pending.setAside(message);
+      }
     }
   }
 
@@ -398,29 +435,41 @@ public final class GroupDispatcher implements RelaySubscriber {
 
   /** Delivers messages in the order of the topic, while members have capacity. */
   private void dispatch() {
-    long now = context.world().now();
-    if (!isOpen || hasEnded || now - dispatchFrom < 0) {
+    intake.admit();
+    if (!isDispatching()) {
       return;
     }
+    long now = context.world().now();
     gaps.send();
     for (Pending message = pending.unheldAfter(0);
         message != null;
         message = pending.unheldAfter(message.sequence)) {
-      if (!progress.isInWindow(message.sequence)) {
+      if (!progress.isFiltered() && !progress.isInWindow(message.sequence)) {
+        progress.widenWindow(this::dispatch);
         return;
       }
-      if (!message.isBusy && now - message.notBefore >= 0 && !waitsForSuspect(message)) {
+      if (!message.isBusy
+          && now - message.notBefore >= 0
+          && !waitsForSuspect(message)
+          && !members.isBusyWith(message.key)) {
         Optional<Member> member = members.next(message.lastHolder);
         if (member.isEmpty()) {
           return;
         }
         dispatch(message, member.get());
       }
-      if (message.payload.isEmpty() && !message.isHeld() && message.failures == 0) {
+      if (message.payload.isEmpty()
+          && !message.isHeld()
+          && message.failures == 0
+          && !message.hasKey()) {
         // A first delivery waits for its payload, and later ones must not overtake it.
         return;
       }
     }
+  }
+
+  private boolean isDispatching() {
+    return isOpen && !hasEnded && context.world().now() - dispatchFrom >= 0;
   }
 
   private boolean waitsForSuspect(Pending message) {
@@ -472,7 +521,15 @@ public final class GroupDispatcher implements RelaySubscriber {
         .routing()
         .ask(
             member.node(),
-            new Deliver(name, member.number(), numbered, epochs, message.failures + 1),
+            new Deliver(
+                name,
+                member.number(),
+                numbered,
+                epochs,
+                message.failures + 1,
+                number,
+                message.key,
+                progress.seek()),
             AskOptions.within(LEASE),
             response -> delivered(message.sequence, member, response));
   }
@@ -523,8 +580,7 @@ public final class GroupDispatcher implements RelaySubscriber {
   }
 
   private void skip(Pending message) {
-    progress.done(message.sequence);
-    pending.remove(message.sequence);
+    intake.finish(message.sequence);
     progress.write(written -> dispatch());
   }
 
@@ -567,7 +623,15 @@ public final class GroupDispatcher implements RelaySubscriber {
     if (hasEnded) {
       return 0;
     }
-    return isOpen ? members.size() : 1;
+    return isOpen && !expectsMember() ? members.size() : Math.max(1, members.size());
+  }
+
+  private boolean expectsMember() {
+    return context.world().now() - expectsMemberUntil < 0;
+  }
+
+  public String keyPrefix() {
+    return progress.keyPrefix();
   }
 
   public boolean hasEnded() {
@@ -578,9 +642,12 @@ public final class GroupDispatcher implements RelaySubscriber {
   private void tick() {
     if (!hasEnded && isOpen) {
       members.silent(LEASE).forEach(this::remove);
-      if (members.isEmpty()) {
+      if (members.isEmpty() && !expectsMember()) {
         progress.writeLast();
         end();
+      } else if (subscription != null) {
+        intake.beat(subscription.isBehind(), isDispatching() && members.hasCapacity());
+        failing.report(progress.settled());
       }
     }
     if (!hasEnded) {
@@ -595,11 +662,13 @@ public final class GroupDispatcher implements RelaySubscriber {
       return;
     }
     hasEnded = true;
+    failing.report(progress.settled());
     Subscription ending = subscription;
     subscription = null;
     if (ending != null) {
       ending.cancel(() -> {});
     }
+    intake.clear();
     pending.clear();
     gaps.clear();
     progress.close(ENDED);
@@ -610,5 +679,6 @@ public final class GroupDispatcher implements RelaySubscriber {
   void checkInvariants() {
     progress.checkInvariants();
     pending.checkInvariants();
+    intake.order.checkInvariants();
   }
 }

@@ -2,7 +2,6 @@ package io.kringle.pubsub.protocol.group;
 
 import io.kringle.GroupOptions;
 import io.kringle.MissedMessages;
-import io.kringle.SubscribeOptions;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
@@ -21,6 +20,7 @@ import io.kringle.pubsub.messages.GroupMessage.FailureReason;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
 import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.pubsub.messages.StartNumbers;
 import io.kringle.pubsub.protocol.support.ConfirmationDeadline;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
@@ -49,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>The member does not handle a message that is in flight, acknowledged, or among the last
  *       {@value #RECENT} committed. As an exception, a timed-out message is handled again on
  *       redelivery, because the group may have no other member.
+ *   <li>What it knows of a message with an ordering key is valid for one dispatcher. The next
+ *       learns only which keys are still being handled, and delivers their messages again.
+ *   <li>After a seek, that holds for all messages.
  *   <li>One report is in flight at a time. An idle member reports once per heartbeat.
  * </ul>
  */
@@ -71,8 +74,24 @@ final class GroupMember implements Membership {
   private final ConfirmationDeadline deadline;
   private final BoundedMap<Long, Delivery> inFlight = new BoundedMap<>(MAX_IN_FLIGHT);
 
-  /** The attempt number, from 1, and the start time of a delivery. */
-  private record Delivery(int number, long since) {}
+  /** The attempt number, from 1, the start time of a delivery, and the hash of its ordering key. */
+  private record Delivery(int number, long since, long key) {
+    boolean hasKey() {
+      return key != OrderingKeys.NONE;
+    }
+  }
+
+  /** The number of the dispatcher, or 0. */
+  private long dispatcherNumber;
+
+  /** The seek that the dispatcher follows. */
+  private long seek;
+
+  /** The unfinished messages with a key that earlier dispatchers have delivered. */
+  private final BoundedMap<Long, Delivery> inherited = new BoundedMap<>(MAX_IN_FLIGHT);
+
+  /** The messages with a key among the latest finished ones. */
+  private final Set<Long> withKey = BoundedMap.newSet(2 * RECENT + MAX_IN_FLIGHT);
 
   private final Set<Long> done = new LinkedHashSet<>();
   private final Set<Long> returned = new LinkedHashSet<>();
@@ -92,10 +111,7 @@ final class GroupMember implements Membership {
   /** The deletion of the group that this member has seen before its confirmation. */
   private long replaces = ConsumerMessage.NOBODY;
 
-  /**
-   * Why those of the returned messages have failed that had their last attempt, or lost their
-   * program.
-   */
+  /** Why the returned messages have failed. */
   private final Map<Long, FailureReason> reasons = new LinkedHashMap<>();
 
   /** The rejections in the report in flight, except for messages redelivered here since. */
@@ -148,6 +164,7 @@ final class GroupMember implements Membership {
     Failure late =
         Failure.of(Failure.Kind.TIMEOUT, "timed out finding the leader of group " + name);
     timeout = context.after(TopicsConfig.SUBSCRIBE_TIMEOUT, () -> giveUp(late));
+    handler.renewed(GroupDispatcher.LEASE);
     report();
   }
 
@@ -169,14 +186,18 @@ final class GroupMember implements Membership {
   }
 
   /**
-   * Accepts a message, unless it is of a past epoch. A leaving member does not handle it, and its
-   * last report returns it. A delivery also confirms the membership, because the response to a
-   * report may be late or lost.
+   * Accepts a message, unless it is of a past epoch or another dispatcher. A leaving member returns
+   * it. A delivery also confirms the membership, because the response to a report may be late or
+   * lost.
    */
   boolean onDeliver(Peer from, GroupMessage.Deliver request) {
-    if (request.epochs().current() < epochs.current()) {
+    if (request.epochs().current() < epochs.current()
+        || (dispatcherNumber != 0
+            && request.dispatcher() != 0
+            && request.dispatcher() != dispatcherNumber)) {
       return false;
     }
+    follow(request.dispatcher(), request.seek());
     dispatcher = from;
     enter(request.epochs());
     NumberedMessage message = request.message();
@@ -184,16 +205,59 @@ final class GroupMember implements Membership {
     boolean isKnown = isHandling(request) || done.contains(sequence) || recent.contains(sequence);
     if (isKnown) {
       again(sequence);
-    } else if (!isLeaving) {
+    } else if (isLeaving) {
+      declined.add(sequence);
+    } else {
       confirm();
       returned.remove(sequence);
       declined.remove(sequence);
       reasons.remove(sequence);
       reportedFailures.remove(sequence);
-      inFlight.putNewest(sequence, new Delivery(request.delivery(), context.world().now()));
+      inFlight.putNewest(
+          sequence, new Delivery(request.delivery(), context.world().now(), request.key()));
       context.later(() -> handle(message, request.epochs().current()));
     }
     return true;
+  }
+
+  /** If the dispatcher is another one, forgets the messages with a key, or all after a seek. */
+  private void follow(long latest, long latestSeek) {
+    if (latest == dispatcherNumber) {
+      return;
+    }
+    boolean isMoved = latestSeek != seek;
+    dispatcherNumber = latest;
+    seek = latestSeek;
+    if (isMoved) {
+      withdraw();
+      handler.sought(seek);
+    }
+    for (long sequence : List.copyOf(inFlight.keySet())) {
+      Delivery delivery = Objects.requireNonNull(inFlight.get(sequence));
+      if (delivery.hasKey()) {
+        inherited.putNewest(sequence, delivery);
+      }
+      if (delivery.hasKey() || isMoved) {
+        inFlight.remove(sequence);
+      }
+    }
+    for (Set<Long> numbers : List.of(done, returned, declined, reasons.keySet(), recent)) {
+      numbers.removeIf(sequence -> isMoved || withKey.contains(sequence));
+    }
+    untold.clear();
+    withKey.clear();
+  }
+
+  /** Returns the keys of the inherited messages that have not timed out. */
+  private List<Long> busyKeys() {
+    if (inherited.isEmpty()) {
+      return List.of();
+    }
+    long limit = context.world().now() - options.ackTimeout().toNanos();
+    inherited
+        .keySet()
+        .removeIf(sequence -> Objects.requireNonNull(inherited.get(sequence)).since() - limit < 0);
+    return inherited.values().stream().map(Delivery::key).toList();
   }
 
   /** Tells the handler of a gap, unless it knows of it; {@code told} learns whether it does. */
@@ -286,15 +350,23 @@ final class GroupMember implements Membership {
     long sequence = message.sequence();
     Delivery delivery = inFlight.get(sequence);
     if (hasEnded || delivery == null || !isValid(sequence, epoch)) {
+      inherited.remove(sequence);
       return;
     }
+    long deliverer = dispatcherNumber;
+    long deliveredAfter = seek;
     context.counters().delivered++;
     try {
       handler.deliver(
           new Event(name.topic(), sequence, payload, message.time(), delivery.number()),
           isHandled -> {
-            // The failure of an earlier delivery was counted when it timed out.
-            if (isValid(sequence, epoch) && (isHandled || isCurrent(sequence, delivery))) {
+            // The failure of an earlier delivery was counted when it timed out. Its success would
+            // let the key's next message run beside the current one.
+            boolean counts = isCurrent(sequence, delivery) || (isHandled && !delivery.hasKey());
+            if (delivery.hasKey() && deliverer != dispatcherNumber) {
+              inherited.remove(sequence);
+              reportSoon();
+            } else if (isValid(sequence, epoch) && counts && deliveredAfter == seek) {
               settle(sequence, isHandled, handler.lastFailure());
             }
           });
@@ -313,6 +385,9 @@ final class GroupMember implements Membership {
   private void settle(long sequence, boolean isHandled, Rejection why) {
     Delivery delivery = inFlight.remove(sequence);
     if (delivery != null) {
+      if (delivery.hasKey()) {
+        withKey.add(sequence);
+      }
       boolean isFinal = why.kind() == Rejection.Kind.FINAL;
       boolean isLost = why.kind() == Rejection.Kind.LOST;
       if (isHandled) {
@@ -321,9 +396,7 @@ final class GroupMember implements Membership {
         declined.add(sequence);
       } else {
         returned.add(sequence);
-        if (isFinal || isLost || delivery.number() >= options.maxAttempts()) {
-          reasons.put(sequence, new FailureReason(sequence, why.reason(), isFinal, isLost));
-        }
+        reasons.put(sequence, new FailureReason(sequence, why.reason(), isFinal, isLost));
       }
       if (isHandled && isReporting) {
         tellSoon(sequence);
@@ -345,7 +418,8 @@ final class GroupMember implements Membership {
           .world()
           .send(
               dispatcher,
-              new GroupMessage.Handled(name, number, epochs.current(), List.copyOf(untold)));
+              new GroupMessage.Handled(
+                  name, number, epochs.current(), List.copyOf(untold), dispatcherNumber));
     }
     untold.clear();
   }
@@ -370,10 +444,9 @@ final class GroupMember implements Membership {
     reasons.keySet().stream().skip(MemberReport.MAX_REASONS).forEach(reportedFailures::remove);
     boolean isStuck = handler.isStuck();
     if (isStuck) {
-      handler.withdraw().stream()
-          .filter(sequence -> inFlight.remove(sequence) != null)
-          .forEach(declined::add);
+      withdraw();
     }
+    List<Long> busyKeys = busyKeys();
     MemberReport report =
         new MemberReport(
             name,
@@ -381,11 +454,11 @@ final class GroupMember implements Membership {
             context.services().identities().own(),
             number,
             ++reports,
-            startAfter(),
+            StartNumbers.of(options.from()),
             replaces,
-            isStuck ? 0 : Math.max(options.concurrency(), options.parallelism()),
+            isStuck || isLeaving ? 0 : Math.max(options.concurrency(), options.parallelism()),
             options.ackTimeout().toMillis(),
-            isLeaving,
+            isLeaving && inFlight.isEmpty() && busyKeys.isEmpty(),
             epochs.current(),
             List.copyOf(inFlight.keySet()),
             restartDelayed(),
@@ -394,10 +467,34 @@ final class GroupMember implements Membership {
             List.copyOf(declined),
             reasons.values().stream().limit(MemberReport.MAX_REASONS).toList(),
             options.maxAttempts(),
-            options.retryDelay().toMillis());
+            options.retryDelay().toMillis(),
+            dispatcherNumber,
+            busyKeys,
+            options.keyPrefix());
+    long sent = context.world().now();
     context
         .consumers()
-        .call(report.collection(), report, TIMEOUT, answer -> answered(report, answer));
+        .call(report.collection(), report, TIMEOUT, answer -> answered(report, sent, answer));
+  }
+
+  /** Another member may have gone on with the key of a message that still waits here. */
+  private void withdrawRevoked(MemberReport report) {
+    if (report.delayed().stream()
+        .map(inFlight::get)
+        .anyMatch(each -> each != null && each.hasKey())) {
+      withdraw();
+      reportSoon();
+    }
+  }
+
+  /** Gives back the messages that the handler has not begun. */
+  private void withdraw() {
+    for (long sequence : handler.withdraw()) {
+      inherited.remove(sequence);
+      if (inFlight.remove(sequence) != null) {
+        declined.add(sequence);
+      }
+    }
   }
 
   /** A message that waited at the last report may have begun only just now. */
@@ -410,25 +507,14 @@ final class GroupMember implements Membership {
             .toList();
     waited = waiting;
     for (long sequence : delayed) {
-      int attempt = Objects.requireNonNull(inFlight.get(sequence)).number();
-      inFlight.putNewest(sequence, new Delivery(attempt, context.world().now()));
+      Delivery delivery = Objects.requireNonNull(inFlight.get(sequence));
+      inFlight.putNewest(
+          sequence, new Delivery(delivery.number(), context.world().now(), delivery.key()));
     }
     return delayed;
   }
 
-  private long startAfter() {
-    SubscribeOptions.Start start = options.from();
-    if (start instanceof SubscribeOptions.Start.After after) {
-      return after.sequence();
-    } else if (start instanceof SubscribeOptions.Start.Resume resume) {
-      return resume.sequence();
-    }
-    return start instanceof SubscribeOptions.Start.Oldest
-        ? MemberReport.FROM_OLDEST
-        : MemberReport.FROM_NOW;
-  }
-
-  private void answered(MemberReport report, Result<ReportAck> answer) {
+  private void answered(MemberReport report, long sent, Result<ReportAck> answer) {
     isReporting = false;
     if (hasEnded) {
       return;
@@ -438,9 +524,18 @@ final class GroupMember implements Membership {
         && ok.value().deletion() != ConsumerMessage.NOBODY) {
       deleted(ok.value().deletion());
       pause = Duration.ZERO;
-    } else if (answer.isOk()) {
-      recorded(report);
-      pause = isNews ? Duration.ZERO : TopicsConfig.BEAT;
+    } else if (answer instanceof Result.Ok<ReportAck> ok) {
+      long latest = ok.value().dispatcher();
+      boolean isApplied = latest == 0 || report.dispatcher() == 0 || latest == report.dispatcher();
+      if (ok.value().hasRevoked()) {
+        withdrawRevoked(report);
+      }
+      if (isApplied) {
+        handler.renewed(GroupDispatcher.LEASE.minusNanos(context.world().now() - sent));
+        recorded(report);
+      }
+      follow(latest, ok.value().seek());
+      pause = isNews || !isApplied ? Duration.ZERO : TopicsConfig.BEAT;
     } else if (answer instanceof Result.Failed<ReportAck> failed
         && deadline.endsWith(failed.failure())) {
       giveUp(failed.failure());
@@ -451,9 +546,12 @@ final class GroupMember implements Membership {
     }
   }
 
-  /** A member whose token was replaced by a weaker one would wait for messages for ever. */
+  /**
+   * A member with too weak a token, or with another filter than its group, would wait for messages
+   * for ever.
+   */
   private void endIfDenied(Failure failure) {
-    if (!hasEnded && failure.kind() == Failure.Kind.PERMISSION_DENIED && ++denials > MAX_DENIALS) {
+    if (!hasEnded && ConfirmationDeadline.isFinal(failure) && ++denials > MAX_DENIALS) {
       end();
       handler.ended(failure);
     }
@@ -484,7 +582,11 @@ final class GroupMember implements Membership {
     }
   }
 
-  /** Returns the messages in flight, and reports the acknowledgements if time permits. */
+  /**
+   * Returns the messages in flight, and reports the acknowledgements if time permits. A message
+   * with a key that the handler has begun stays until it ends or times out, so that no other member
+   * overtakes it.
+   */
   @Override
   public void leave(Runnable ended) {
     if (hasEnded) {
@@ -494,10 +596,19 @@ final class GroupMember implements Membership {
     onLeft.add(ended);
     if (!isLeaving) {
       isLeaving = true;
-      declined.addAll(inFlight.keySet());
-      inFlight.clear();
+      withdraw();
+      for (long sequence : List.copyOf(inFlight.keySet())) {
+        if (!Objects.requireNonNull(inFlight.get(sequence)).hasKey()) {
+          inFlight.remove(sequence);
+          declined.add(sequence);
+        }
+      }
       reportSoon();
-      context.after(TopicsConfig.SUBSCRIBE_TIMEOUT, this::end);
+      boolean isHandling = !inFlight.isEmpty() || !inherited.isEmpty();
+      context.after(
+          TopicsConfig.SUBSCRIBE_TIMEOUT.plus(isHandling ? options.ackTimeout() : Duration.ZERO),
+          this::end);
+      context.after(TopicsConfig.SUBSCRIBE_TIMEOUT, this::tellLeft);
     }
   }
 
@@ -508,9 +619,13 @@ final class GroupMember implements Membership {
       timeout.cancel();
       inFlight.clear();
       gone.run();
-      onLeft.forEach(Runnable::run);
-      onLeft.clear();
+      tellLeft();
     }
+  }
+
+  private void tellLeft() {
+    onLeft.forEach(Runnable::run);
+    onLeft.clear();
   }
 
   void checkInvariants() {

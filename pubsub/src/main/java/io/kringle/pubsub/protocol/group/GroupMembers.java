@@ -64,6 +64,7 @@ final class GroupMembers {
     member.ackTimeoutNanos = report.ackTimeoutMillis() * 1_000_000;
     member.attempts = report.attempts();
     member.pauseMillis = Math.min(report.pauseMillis(), GroupOptions.MAX_RETRY_DELAY.toMillis());
+    member.busyKeys = Set.copyOf(report.busyKeys());
     member.lastSeen = context.world().now();
     member.wasPresumedDead = context.ring().isFailed(report.node().id());
     return Optional.of(member);
@@ -93,6 +94,23 @@ final class GroupMembers {
       members.put(found.key, found);
     }
     return Optional.ofNullable(found);
+  }
+
+  boolean hasCapacity() {
+    return members.values().stream()
+        .anyMatch(member -> member.inFlight.size() < member.concurrency);
+  }
+
+  /** Returns whether a member still handles a message of this key for an earlier dispatcher. */
+  boolean isBusyWith(long key) {
+    if (key != OrderingKeys.NONE) {
+      for (Member member : members.values()) {
+        if (member.busyKeys.contains(key)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private boolean isAvoided(Member member) {
@@ -141,6 +159,7 @@ final class GroupMembers {
     final HandlerProgress progress = new HandlerProgress();
 
     private @Nullable Peer node;
+    private Set<Long> busyKeys = Set.of();
     private int concurrency;
     private long ackTimeoutNanos;
     int attempts;

@@ -4,6 +4,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.messages.ConsumerMessage.FailedMessage;
+import io.kringle.pubsub.messages.ConsumerMessage.ParkedKey;
 import io.kringle.pubsub.protocol.support.BacklogHold;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.service.CollectionView;
@@ -18,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Tracks which messages a consumer group has acknowledged, and commits that as the group's offset.
@@ -36,6 +38,9 @@ final class GroupProgress {
   /** The failed, unacknowledged messages. The offset skips these messages. */
   private final TreeMap<Long, FailedMessage> aside = new TreeMap<>();
 
+  /** The keys whose unacknowledged messages the offset passes, by their hashes. */
+  private final Map<Long, ParkedKey> parked = new TreeMap<>();
+
   private List<Consumer<Optional<Failure>>> waiting = new ArrayList<>();
 
   /** The first and last sequence numbers of ranges that the topic no longer retains. */
@@ -44,20 +49,32 @@ final class GroupProgress {
   private long low;
   private long written;
   private int epoch;
+  private long seek;
+  private final String keyPrefix;
+
+  /** Supplies the number up to which a filter has left no message that the offset must await. */
+  private LongSupplier filtered = () -> 0;
+
   private boolean isNew;
   private boolean isClosed;
   private boolean isDirty = true;
   private boolean isWriting;
+  private boolean isWidening;
 
-  GroupProgress(ServiceContext context, BacklogHold hold) {
+  GroupProgress(ServiceContext context, BacklogHold hold, String keyPrefix) {
+    this.keyPrefix = keyPrefix;
     this.hold = hold;
     this.context = context;
   }
 
-  void restore(CommittedOffset offset) {
+  void restore(CommittedOffset stored) {
+    CommittedOffset offset = stored.passed();
+    parked.clear();
+    stored.parkedKeys().forEach(key -> parked.put(key.key(), key));
     low = offset.low();
     written = low;
     epoch = offset.epoch();
+    seek = offset.seek();
     done.clear();
     done.addAll(offset.done());
     aside.clear();
@@ -71,7 +88,9 @@ final class GroupProgress {
   }
 
   private CommittedOffset offset(boolean isQuiet) {
-    return new CommittedOffset(low, List.copyOf(done), List.copyOf(aside.values()), isQuiet, epoch);
+    return new CommittedOffset(low, List.copyOf(done), List.copyOf(aside.values()), isQuiet, epoch)
+        .following(seek, keyPrefix)
+        .with(parked());
   }
 
   /** Starts a new group after a message. */
@@ -80,8 +99,53 @@ final class GroupProgress {
     isNew = true;
   }
 
+  int epoch() {
+    return epoch;
+  }
+
+  String keyPrefix() {
+    return keyPrefix;
+  }
+
+  boolean isFiltered() {
+    return !keyPrefix.isEmpty();
+  }
+
+  /**
+   * Lets a filtered offset pass the other messages. The window of the subscription, which counts
+   * only matches, then bounds the acknowledged messages above {@link #low}.
+   */
+  void followFilter(LongSupplier upTo) {
+    filtered = isFiltered() ? upTo : filtered;
+  }
+
+  long seek() {
+    return seek;
+  }
+
   long low() {
     return low;
+  }
+
+  /** Returns the number up to which all messages are acknowledged. */
+  long settled() {
+    long before = aside.isEmpty() ? low : Math.min(low, aside.firstKey() - 1);
+    return parked.values().stream()
+        .mapToLong(key -> key.first().sequence() - 1)
+        .reduce(before, Math::min);
+  }
+
+  /** Commits the offset if messages wait for that alone, as behind those of a parked key. */
+  void widenWindow(Runnable then) {
+    if (low > written && isDirty && !isWidening) {
+      isWidening = true;
+      write(refusal -> {
+        isWidening = false;
+        if (refusal.isEmpty()) {
+          then.run();
+        }
+      });
+    }
   }
 
   /** Returns whether a message may be delivered: the next dispatcher must find it in its window. */
@@ -95,7 +159,7 @@ final class GroupProgress {
 
   /** Marks a message as acknowledged or undeliverable. Returns whether that changed anything. */
   boolean done(long sequence) {
-    if (isDone(sequence) || sequence > low + CommittedOffset.WINDOW) {
+    if (isDone(sequence) || !canPass(sequence)) {
       return false;
     }
     aside.remove(sequence);
@@ -113,14 +177,37 @@ final class GroupProgress {
    */
   boolean setAside(FailedMessage message) {
     long sequence = message.sequence();
-    if (isDone(sequence)
-        || aside.size() >= CommittedOffset.MAX_ASIDE && !aside.containsKey(sequence)) {
+    if (isDone(sequence) || !hasRoomAside() && !aside.containsKey(sequence)) {
       return false;
     }
     aside.put(sequence, message);
     isDirty = true;
     advance();
     return true;
+  }
+
+  boolean hasRoomAside() {
+    return aside.size() + parked.size() < CommittedOffset.MAX_ASIDE;
+  }
+
+  /** Returns whether a message can be marked as {@link #done}. */
+  boolean canPass(long sequence) {
+    return isFiltered() || sequence <= low + CommittedOffset.WINDOW;
+  }
+
+  List<ParkedKey> parked() {
+    return List.copyOf(parked.values());
+  }
+
+  /** Records a key whose messages are, or are about to be, marked as done without being so. */
+  void park(ParkedKey key) {
+    parked.put(key.key(), key);
+    isDirty = true;
+  }
+
+  void unpark(long key) {
+    parked.remove(key);
+    isDirty = true;
   }
 
   SortedMap<Long, FailedMessage> aside() {
@@ -139,6 +226,9 @@ final class GroupProgress {
   }
 
   private void advance() {
+    long passable = filtered.getAsLong();
+    isDirty |= passable > low;
+    low = Math.max(low, passable);
     boolean proceeds = true;
     while (proceeds) {
       Map.Entry<Long, Long> gap = gaps.firstEntry();
@@ -169,6 +259,7 @@ final class GroupProgress {
     }
     List<Consumer<Optional<Failure>>> callbacks = waiting;
     waiting = new ArrayList<>();
+    advance();
     if (!isDirty) {
       callbacks.forEach(each -> each.accept(Optional.empty()));
       return;
@@ -205,6 +296,7 @@ final class GroupProgress {
 
   /** Commits that no message is in flight. If that is rejected, the next dispatcher waits. */
   void writeLast() {
+    advance();
     store(true);
   }
 
@@ -219,7 +311,8 @@ final class GroupProgress {
   void checkInvariants() {
     Invariant.holds(written <= low, "a group's stored offset is ahead of its work", written, low);
     boolean fits =
-        done.size() <= CommittedOffset.WINDOW && aside.size() <= CommittedOffset.MAX_ASIDE;
+        done.size() <= CommittedOffset.WINDOW
+            && aside.size() + parked.size() <= CommittedOffset.MAX_ASIDE;
     Invariant.holds(fits, "a group's offset lists too many messages", done, aside);
   }
 }

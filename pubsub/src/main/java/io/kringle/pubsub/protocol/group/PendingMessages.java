@@ -7,6 +7,7 @@ import io.kringle.pubsub.messages.ConsumerMessage.FailedMessage;
 import io.kringle.pubsub.messages.ConsumerMessage.LastFailure;
 import io.kringle.pubsub.protocol.group.GroupMembers.Member;
 import io.kringle.pubsub.protocol.support.CachedPayloads;
+import io.kringle.replication.Ledgers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: it has every received, unacknowledged message above {@link GroupProgress#low}, and
  * every message that is set aside. The former are at most {@link CommittedOffset#WINDOW} messages
  * and {@value #MAX_BYTES} bytes, or a single message. The latter are at most {@link
- * CommittedOffset#MAX_ASIDE} messages and as many bytes.
+ * CommittedOffset#MAX_ASIDE} messages and as many bytes. It also has the first few messages of each
+ * {@linkplain KeyOrder parked key}, whose payloads count among those bytes.
  */
 final class PendingMessages {
   static final int MAX_BYTES = 4 << 20;
@@ -29,7 +31,10 @@ final class PendingMessages {
   private final CachedPayloads payloads;
   private final TreeMap<Long, Pending> messages = new TreeMap<>();
 
-  /** Those that no member holds, so that dispatching need not pass the ones in flight. */
+  /**
+   * Those that neither a member holds nor their key blocks, so that dispatching need not pass the
+   * ones in flight.
+   */
   private final TreeMap<Long, Pending> unheld = new TreeMap<>();
 
   private int asideBytes;
@@ -37,6 +42,15 @@ final class PendingMessages {
   /** An unacknowledged message. */
   static final class Pending {
     final long sequence;
+
+    /** The hash of its ordering key, or {@link OrderingKeys#NONE}. */
+    final long key;
+
+    /** Whether an earlier message of its key is unacknowledged. */
+    private boolean isBlocked;
+
+    /** Whether the offset has passed it with its key. */
+    boolean isParked;
 
     /** Lets the topic's cursor advance past this message. */
     private final Runnable release;
@@ -68,8 +82,9 @@ final class PendingMessages {
 
     private int asideBytes;
 
-    private Pending(long sequence, Runnable release, @Nullable FailedMessage earlier) {
+    private Pending(long sequence, long key, Runnable release, @Nullable FailedMessage earlier) {
       this.sequence = sequence;
+      this.key = key;
 
       this.release = release;
       if (earlier != null) {
@@ -82,6 +97,18 @@ final class PendingMessages {
 
     boolean isHeld() {
       return holder != null;
+    }
+
+    boolean isHeldByOtherThan(Member member) {
+      return holder != null && !holder.equals(member);
+    }
+
+    boolean hasKey() {
+      return key != OrderingKeys.NONE;
+    }
+
+    FailedMessage asFailed() {
+      return new FailedMessage(sequence, failures, last, losses, isFinal);
     }
   }
 
@@ -96,6 +123,10 @@ final class PendingMessages {
     return next == null ? null : next.getValue();
   }
 
+  @Nullable Pending get(long sequence) {
+    return messages.get(sequence);
+  }
+
   boolean has(long sequence) {
     return messages.containsKey(sequence);
   }
@@ -106,7 +137,7 @@ final class PendingMessages {
 
   /** Adds a failed message below the offset, which the subscription will not deliver again. */
   void restore(FailedMessage message) {
-    put(new Pending(message.sequence(), () -> {}, message));
+    put(new Pending(message.sequence(), OrderingKeys.NONE, () -> {}, message));
   }
 
   private void put(Pending message) {
@@ -121,7 +152,7 @@ final class PendingMessages {
 
   private void setHolder(Pending message, @Nullable Member holder) {
     message.holder = holder;
-    if (holder == null) {
+    if (holder == null && !message.isBlocked) {
       unheld.put(message.sequence, message);
     } else {
       unheld.remove(message.sequence);
@@ -148,14 +179,29 @@ final class PendingMessages {
     loaded.subList(loaded.size() / 2, loaded.size()).forEach(this::dropPayload);
   }
 
-  void add(long sequence, Bytes payload, long time, Runnable release) {
-    Pending message = new Pending(sequence, release, progress.aside().get(sequence));
-    message.holder = members.holderOf(sequence);
-    put(message);
-    setPayload(message, payload, time);
+  /** Adds a message without an ordering key. */
+  void add(Ledgers.Item item, Runnable release) {
+    Pending message = add(item, OrderingKeys.NONE, release, progress.aside().get(item.sequence()));
     if (message.failures > 0) {
       setAside(message);
     }
+  }
+
+  /**
+   * Adds a message. One with a key is not delivered before it is {@linkplain #unblock unblocked}.
+   */
+  Pending add(Ledgers.Item item, long key, Runnable release, @Nullable FailedMessage earlier) {
+    Pending message = new Pending(item.sequence(), key, release, earlier);
+    message.isBlocked = message.hasKey();
+    message.holder = members.holderOf(item.sequence());
+    put(message);
+    setPayload(message, item.payload(), item.time());
+    return message;
+  }
+
+  void unblock(Pending message) {
+    message.isBlocked = false;
+    setHolder(message, message.holder);
   }
 
   /** Removes a message that is acknowledged, dead-lettered or no longer retained. */
@@ -198,7 +244,7 @@ final class PendingMessages {
     return Optional.ofNullable(message);
   }
 
-  /** Lets the cursor pass a failed message, and drops its payload if memory is short. */
+  /** Lets the cursor pass a failed or parked message, and drops its payload if memory is short. */
   void setAside(Pending message) {
     if (message.asideBytes == 0 && message.payload.isPresent()) {
       int size = message.payload.get().size();
@@ -222,11 +268,14 @@ final class PendingMessages {
   void checkInvariants() {
     for (Pending message : messages.values()) {
       long sequence = message.sequence;
-      Invariant.holds(!progress.isDone(sequence), "a pending message is acknowledged", sequence);
+      Invariant.holds(
+          message.isParked || !progress.isDone(sequence),
+          "a pending message is acknowledged",
+          sequence);
       boolean isHeld = message.holder == null || message.holder.inFlight.containsKey(sequence);
       Invariant.holds(isHeld, "the member of a pending message does not hold it", sequence);
       Invariant.holds(
-          message.isHeld() != unheld.containsKey(sequence),
+          (message.isHeld() || message.isBlocked) != unheld.containsKey(sequence),
           "the list of unheld messages is wrong",
           sequence);
     }

@@ -146,6 +146,7 @@ public final class SharedGroups {
             topics,
             new DeadLetterTopic(context, topics, first.name(), onDeadLetter),
             window,
+            first.keyPrefix(),
             release);
     shares.add(token, 1, bytesOf(window));
     dispatchers.put(first.name(), dispatcher);

@@ -30,8 +30,8 @@ import java.util.function.Consumer;
  * <ul>
  *   <li>Only committed state is sent, so a hold is never ahead of its offset, even if a deposed
  *       leader sends it.
- *   <li>A deletion and a creation each commit a higher generation, so the late requests of a
- *       predecessor neither advance nor release the hold.
+ *   <li>A deletion, a creation and a seek each commit a higher generation, so earlier requests
+ *       neither advance nor release the hold.
  *   <li>Each sweep sends the state again. That completes what an earlier leader has left, and
  *       replaces a hold that a restore or a recovery has lost.
  * </ul>
@@ -56,6 +56,11 @@ public final class BacklogHold {
   private boolean isSending;
   private boolean isOverdue;
 
+  /** The position beyond which the hold does not follow the offset. */
+  private long limit = Long.MAX_VALUE;
+
+  private boolean needsGeneration;
+
   public BacklogHold(TopicsContext topics, ServiceContext context) {
     this.topics = topics;
     this.context = context;
@@ -70,6 +75,18 @@ public final class BacklogHold {
     consumer = Optional.of(of);
     waiting.add(done);
     send();
+  }
+
+  /** Like {@link #place}, but keeps the messages after a position too, until {@link #unlimit}. */
+  public void limit(IndexEntry of, long after, Consumer<Optional<Failure>> done) {
+    limit = after;
+    needsGeneration = true;
+    place(of, done);
+  }
+
+  public void unlimit() {
+    limit = Long.MAX_VALUE;
+    advance();
   }
 
   /** Places the hold of a consumer that has an offset but never had one. Both items are loaded. */
@@ -153,6 +170,7 @@ public final class BacklogHold {
         stored
             .filter(
                 found -> found.isReleased() == offset.isEmpty() && found.generation() > rejected)
+            .filter(_ -> !needsGeneration)
             .orElseGet(() -> next(of, rejected, offset.isEmpty()));
     if (!stored.equals(Optional.of(state))) {
       WriteBatch batch = context.items().batch();
@@ -162,12 +180,13 @@ public final class BacklogHold {
         done.accept(unavailable(refusal.get()));
         return;
       }
+      needsGeneration = false;
     }
     Hold hold =
         new Hold(
             HoldNames.of(of),
             state.generation(),
-            offset.map(CommittedOffset::settled),
+            offset.map(found -> Math.min(limit, found.settled())),
             offset.map(CommittedOffset::epoch).orElse(0));
     context
         .items()

@@ -25,11 +25,17 @@ public final class ConfirmationDeadline {
     this.lastRetryAt = world.now() + TopicsConfig.SUBSCRIBE_TIMEOUT.minus(MARGIN).toNanos();
   }
 
+  /** Whether a retry would fail alike. */
+  public static boolean isFinal(Failure failure) {
+    return failure.kind() == Failure.Kind.PERMISSION_DENIED
+        || failure.kind() == Failure.Kind.INVALID;
+  }
+
   /** Records the failure of an attempt, and returns whether the consumer fails with it. */
   public boolean endsWith(Failure failure) {
     Failure.Kind kind = failure.kind();
     isInDoubt |= kind != Failure.Kind.UNAVAILABLE && kind != Failure.Kind.OVERLOADED;
-    return kind == Failure.Kind.PERMISSION_DENIED
+    return isFinal(failure)
         || (!isInDoubt && (kind == Failure.Kind.OVERLOADED || world.now() - lastRetryAt >= 0));
   }
 }

@@ -118,6 +118,23 @@ public final class MessageChunks {
         : Async.of(Optional.of(item));
   }
 
+  /** Reads the first chunk of a message, which has its headers; empty if it is gone. */
+  Async<Optional<Bytes>> readFirst(String topic, ChunkManifest manifest) {
+    Async<Optional<Bytes>> first = readChunk(topic, manifest, 0);
+    return done ->
+        reads.submit(release ->
+            first.start(result -> {
+              done.accept(result);
+              release.run();
+            }));
+  }
+
+  private Async<Optional<Bytes>> readChunk(String topic, ChunkManifest manifest, int number) {
+    return manifest.items().isEmpty()
+        ? done -> ledgers.readChunk(LedgerName.of(topic), manifest.upload(), number, timeout, done)
+        : chunkLedger(topic).read(manifest.items().get(number));
+  }
+
   private void read(ReadKey key, Consumer<Result<Optional<Bytes>>> done) {
     boolean isFirst = !readers.containsKey(key);
     readers.computeIfAbsent(key, none -> new ArrayList<>()).add(done);
@@ -139,20 +156,15 @@ public final class MessageChunks {
       boolean isSame = ChunkManifest.checksumOf(whole) == manifest.checksum();
       return Async.of(isSame ? Optional.of(whole) : Optional.empty());
     }
-    Async<Optional<Bytes>> read =
-        manifest.items().isEmpty()
-            ? done ->
-                ledgers.readChunk(
-                    LedgerName.of(key.topic()), manifest.upload(), number, timeout, done)
-            : chunkLedger(key.topic()).read(manifest.items().get(number));
-    return read.then(chunk -> {
-      if (chunk.isEmpty() || chunk.get().size() != manifest.chunkBytes(number)) {
-        return Async.of(Optional.empty());
-      }
-      byte[] bytes = chunk.get().array();
-      System.arraycopy(bytes, 0, message, number * ChunkManifest.CHUNK_BYTES, bytes.length);
-      return readChunks(key, message, number + 1);
-    });
+    return readChunk(key.topic(), manifest, number)
+        .then(chunk -> {
+          if (chunk.isEmpty() || chunk.get().size() != manifest.chunkBytes(number)) {
+            return Async.of(Optional.empty());
+          }
+          byte[] bytes = chunk.get().array();
+          System.arraycopy(bytes, 0, message, number * ChunkManifest.CHUNK_BYTES, bytes.length);
+          return readChunks(key, message, number + 1);
+        });
   }
 
   public ChunkLedger chunkLedger(String topic) {
@@ -164,6 +176,6 @@ public final class MessageChunks {
         publishing <= MAX_CONCURRENT_WRITES,
         "too many large messages are being published",
         publishing);
-    Invariant.holds(reads.isIdle() == readers.isEmpty(), "reads and their readers disagree");
+    Invariant.holds(!reads.isIdle() || readers.isEmpty(), "reads and their readers disagree");
   }
 }

@@ -30,7 +30,7 @@ public final class PageFetcher {
   private final Window reads = new Window(MAX_IN_FLIGHT);
   private long kept;
 
-  private record PageKey(LedgerName ledger, long after) {}
+  private record PageKey(LedgerName ledger, long after, boolean isShared) {}
 
   public PageFetcher(Ledgers ledgers, Duration timeout) {
     this.ledgers = ledgers;
@@ -39,7 +39,18 @@ public final class PageFetcher {
 
   /** Reads the page after a sequence number; {@code done} runs in a later step. */
   public void read(LedgerName ledger, long after, Consumer<Result<Ledgers.Page>> done) {
-    PageKey key = new PageKey(ledger, after);
+    read(new PageKey(ledger, after, false), done);
+  }
+
+  /**
+   * Like {@link #read}, but the page may begin earlier, and have been on its way already. Readers
+   * at different positions thus meet at its end.
+   */
+  public void readShared(LedgerName ledger, long after, Consumer<Result<Ledgers.Page>> done) {
+    read(new PageKey(ledger, after, true), done);
+  }
+
+  private void read(PageKey key, Consumer<Result<Ledgers.Page>> done) {
     waiting.computeIfAbsent(key, none -> new ArrayList<>()).add(done);
     reads.submitIfAbsent(key, release -> start(key, release));
   }
@@ -51,9 +62,27 @@ public final class PageFetcher {
         key.after(),
         timeout,
         page -> {
+          List<Runnable> others =
+              key.isShared() ? page.fold(read -> share(key, read), _ -> List.of()) : List.of();
           readers.forEach(reader -> reader.accept(page));
+          others.forEach(Runnable::run);
           release.run();
         });
+  }
+
+  /** Withdraws the waiting reads that begin within a page, and returns their completions. */
+  private List<Runnable> share(PageKey read, Ledgers.Page page) {
+    List<Runnable> completions = new ArrayList<>();
+    List<Ledgers.Item> items = page.items();
+    for (int i = 0; i < items.size() && !waiting.isEmpty(); i++) {
+      PageKey key = new PageKey(read.ledger(), items.get(i).sequence() - 1, true);
+      if (reads.withdraw(key)) {
+        // A cursor finds its message in a page that begins earlier.
+        Objects.requireNonNull(waiting.remove(key))
+            .forEach(reader -> completions.add(() -> reader.accept(Result.ok(page))));
+      }
+    }
+    return completions;
   }
 
   /** Reserves buffer space for a page if available. The caller must {@link #release} it. */

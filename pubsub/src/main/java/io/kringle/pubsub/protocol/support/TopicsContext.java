@@ -6,6 +6,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.common.access.Grant;
+import io.kringle.common.access.Role;
 import io.kringle.common.io.Logs;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.ConsumerMessage;
@@ -37,8 +38,10 @@ public record TopicsContext(
     TopicsCounters counters,
     PageFetcher pages,
     MessageChunks chunks,
+    MessageKeys keys,
     ChildSender children,
-    CachedPayloads payloads) {
+    CachedPayloads payloads,
+    StuckConsumers stuck) {
   private static final Logger LOG = Logs.get(TopicsContext.class);
 
   public Peer self() {
@@ -61,6 +64,14 @@ public record TopicsContext(
     return peer.isClient() && grant.equals(Grant.NOTHING)
         ? "of a disconnected client"
         : grant.label();
+  }
+
+  /** Returns why a client's current token does not let it subscribe; empty without a connection. */
+  public Optional<String> subscriptionDenial(Peer client, String topic) {
+    Grant grant = world.links().grant(client);
+    return grant.equals(Grant.NOTHING)
+        ? Optional.empty()
+        : grant.topicDenial(grant.has(Role.WORK) ? Role.WORK : Role.READ, topic);
   }
 
   public Timer after(Duration delay, Runnable task) {
@@ -93,6 +104,10 @@ public record TopicsContext(
 
   public Async<Ledgers.Page> read(LedgerName ledger, long after) {
     return done -> ledgers.read(ledger, after, ledgerTimeout(), done);
+  }
+
+  public Async<Ledgers.Summary> describe(LedgerName ledger) {
+    return done -> ledgers.describe(ledger, ledgerTimeout(), done);
   }
 
   /** Returns the client of the service that keeps the offsets of consumers. */

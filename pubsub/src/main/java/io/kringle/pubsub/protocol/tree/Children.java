@@ -1,7 +1,6 @@
 package io.kringle.pubsub.protocol.tree;
 
 import io.kringle.common.Invariant;
-import io.kringle.common.access.Grant;
 import io.kringle.common.access.Role;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.TreeMessage;
@@ -123,10 +122,8 @@ public final class Children {
       if (!child.isClient()) {
         continue;
       }
-      Grant grant = context.world().links().grant(child);
-      Optional<String> denial =
-          grant.topicDenial(grant.has(Role.WORK) ? Role.WORK : Role.READ, topic);
-      if (denial.isPresent() && !grant.equals(Grant.NOTHING)) {
+      Optional<String> denial = context.subscriptionDenial(child, topic);
+      if (denial.isPresent()) {
         children.remove(child.id());
         context.world().send(child, new TreeMessage.JoinDenied(topic, denial.get()));
       }

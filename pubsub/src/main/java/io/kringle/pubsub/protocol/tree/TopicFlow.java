@@ -6,8 +6,8 @@ import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.messages.TreeMessage.FetchRequest;
 import io.kringle.pubsub.messages.TreeMessage.FetchResponse;
 import io.kringle.pubsub.protocol.cursor.RecentMessages;
-import io.kringle.pubsub.protocol.cursor.Subscribers;
 import io.kringle.pubsub.protocol.cursor.TopicLog;
+import io.kringle.pubsub.protocol.cursor.TreeCursors;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.LedgerName;
@@ -41,7 +41,7 @@ final class TopicFlow {
   private final Id key;
   private final TopicLog log;
   private final ForwardQueue down;
-  private final Subscribers subscribers;
+  private final TreeCursors cursors;
   private final ParentLink up;
   private long usedAt;
   private long pulledAt;
@@ -56,14 +56,14 @@ final class TopicFlow {
       Id key,
       TopicLog log,
       Children children,
-      Subscribers subscribers,
+      TreeCursors cursors,
       ParentLink up) {
     this.context = context;
     this.name = name;
     this.key = key;
     this.log = log;
     this.down = new ForwardQueue(context, name, children);
-    this.subscribers = subscribers;
+    this.cursors = cursors;
     this.up = up;
     this.usedAt = context.world().now();
     this.pulledAt = usedAt - PULL_PAUSE.toNanos();
@@ -118,7 +118,7 @@ final class TopicFlow {
    */
   private void skipTo(long sequence) {
     log.skipTo(sequence);
-    subscribers.advance();
+    cursors.advance();
   }
 
   /** Forgets the messages that the topic has lost, and returns whether the epoch is a new one. */
@@ -129,7 +129,7 @@ final class TopicFlow {
     }
     target = Math.min(target, epochs.lastKeptOf(former));
     log.enter(epochs);
-    subscribers.advance();
+    cursors.advance();
     return true;
   }
 
@@ -167,7 +167,7 @@ final class TopicFlow {
   void taken(NumberedMessage message) {
     used();
     down.add(message);
-    subscribers.deliver(message);
+    cursors.deliver(message);
   }
 
   void checkInvariants() {

@@ -16,7 +16,7 @@ import io.kringle.pubsub.messages.TreeMessage.ProbeResponse;
 import io.kringle.pubsub.messages.TreeMessage.Refresh;
 import io.kringle.pubsub.protocol.cursor.Subscribers;
 import io.kringle.pubsub.protocol.cursor.TopicLog;
-import io.kringle.pubsub.protocol.cursor.TopicSource;
+import io.kringle.pubsub.protocol.cursor.TreeCursors;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.Ledgers;
@@ -44,6 +44,7 @@ public final class TopicNode {
   private final Id key;
   private final TopicLog log;
   private final Children children;
+  private final TreeCursors cursors;
   private final Subscribers subscribers;
   private final ParentLink up;
   private final TopicFlow flow;
@@ -66,10 +67,10 @@ public final class TopicNode {
     this.key = Id.ofKey(name);
     this.log = new TopicLog(context, message -> flow().taken(message));
     this.children = new Children(context);
-    this.subscribers =
-        new Subscribers(new TopicSource(context, name, log), durables, this::leaveIfUnneeded);
+    this.cursors = new TreeCursors(context, name, log);
+    this.subscribers = cursors.subscribers(durables, this::leaveIfUnneeded);
     this.up = new ParentLink(context, name, key, this::below);
-    this.flow = new TopicFlow(context, name, key, log, children, subscribers, up);
+    this.flow = new TopicFlow(context, name, key, log, children, cursors, up);
     this.turn = context.world().random().nextInt(1 << 16);
   }
 
@@ -324,6 +325,7 @@ public final class TopicNode {
 
   void tick() {
     log.history().age();
+    cursors.beat();
     children.dropLost();
     children.dropDenied(name);
     if (!isRoot && isUnneeded()) {

@@ -1,8 +1,13 @@
 package io.kringle.pubsub.protocol.tree;
 
+import io.kringle.SubscribeOptions;
+import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Invariant;
+import io.kringle.common.Result;
+import io.kringle.pubsub.TopicOperations.Subscriber;
+import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.support.TopicsContext;
@@ -15,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,9 +73,23 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
     return topics.size();
   }
 
-  /** Returns the topic for a subscriber on this node; null if it is new and the table is full. */
-  public @Nullable TopicNode findOrCreate(String name) {
-    return findOrCreate(name, FairShare.ANONYMOUS, SUBSCRIBED_TOPIC_BYTES);
+  /** Adds a subscriber on this node. If the topic is new here, it counts for the token. */
+  public void subscribe(
+      String name,
+      String token,
+      Subscriber subscriber,
+      SubscribeOptions options,
+      Consumer<Result<Subscription>> done) {
+    TopicNode found = findOrCreate(name, token, SUBSCRIBED_TOPIC_BYTES);
+    if (found == null) {
+      context.fail(done, Failure.Kind.OVERLOADED, describeLimit(token));
+      return;
+    }
+    found.subscribers().add(subscriber, options, done);
+    found.updateRole();
+    if (found.isConnected()) {
+      found.confirm();
+    }
   }
 
   /** Returns the topic for a child; null also if the token has had its share. */

@@ -1,5 +1,6 @@
 package io.kringle.entities.protocol;
 
+import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.FairShare;
 import io.kringle.common.Result;
@@ -11,6 +12,7 @@ import io.kringle.entities.messages.EntityMessage.Rejected;
 import io.kringle.entities.messages.EntityMetadata;
 import io.kringle.entities.messages.EntityMetadata.Outgoing;
 import io.kringle.entities.messages.Receiver;
+import io.kringle.node.spi.Envelope;
 import io.kringle.replication.OutboxPosition;
 import io.kringle.ring.Message;
 import io.kringle.routing.AskOptions;
@@ -142,6 +144,12 @@ final class Outbox {
     }
   }
 
+  private Bytes withKey(Bytes publication) {
+    Envelope opened = Envelope.open(publication);
+    return Envelope.seal(
+        opened.headers().withDefaultOrderingKey(entity.key()), Bytes.of(opened.payload()));
+  }
+
   /** Sends messages to a queue or topic one by one, so that a failure cannot reorder them. */
   private void push(Receiver receiver, long readIn, List<Outgoing> messages, long last) {
     Outgoing message = messages.get(0);
@@ -150,7 +158,7 @@ final class Outbox {
             receiver,
             new OutboxPosition(
                 entity.position(), readIn, messages.stream().map(Outgoing::id).toList()),
-            message.command(),
+            receiver instanceof Receiver.ToTopic ? withKey(message.command()) : message.command(),
             message.payer().orElse(FairShare.ANONYMOUS),
             failure -> {
               if (failure.isEmpty() && messages.size() > 1) {

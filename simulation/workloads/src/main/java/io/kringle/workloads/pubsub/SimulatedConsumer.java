@@ -66,6 +66,7 @@ final class SimulatedConsumer {
     options =
         GroupOptions.DEFAULT
             .from(from)
+            .keyPrefix(group.keyPrefix)
             .retryDelay(pause)
             .concurrency(random.between(1, MAX_CONCURRENCY))
             .ackTimeout(random.pick(TIMEOUT));
@@ -161,13 +162,14 @@ final class SimulatedConsumer {
     @Override
     public CompletionStage<?> accept(TopicMessage message) {
       received(message);
+      group.begun(message);
       CompletableFuture<Boolean> handled = new CompletableFuture<>();
       if (!context.haveFaultsEnded() && context.now() < stuckUntil) {
         return handled;
       }
       Runnable acknowledge =
           () -> {
-            group.acknowledged(message.text());
+            group.acknowledged(message);
             handled.complete(true);
           };
       SeededRandom random = context.random();

@@ -1,7 +1,9 @@
 package io.kringle.workloads.pubsub;
 
+import io.kringle.TopicMessage;
 import io.kringle.sim.Figure;
 import io.kringle.sim.RunContext;
+import io.kringle.sim.fleet.DerivedHeaders;
 import io.kringle.sim.fleet.RingContext;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -47,6 +49,10 @@ final class TopicsChecker {
       Figure.total("group_dead_letters", "messages that consumer groups gave up on (dead letters)");
   static final Figure GROUP_MISSED =
       Figure.total("group_missed", "messages that a topic was set to drop before a group got them");
+  static final Figure OVERTAKEN =
+      Figure.total("overtaken", "messages that a later one of their ordering key overtook");
+  static final Figure FILTERED = Figure.total("filtered", "deliveries to consumers with a filter");
+  static final Figure REWINDS = Figure.total("rewinds", "rewinds of running consumer groups");
   static final Figure AT_QUOTA =
       Figure.total("at_quota", "publishes rejected at the quota of a backlog");
   static final Figure DELIVERY_P50 =
@@ -80,6 +86,9 @@ final class TopicsChecker {
           HANDLED_AGAIN,
           DEAD_LETTERS,
           GROUP_MISSED,
+          OVERTAKEN,
+          FILTERED,
+          REWINDS,
           AT_QUOTA,
           DELIVERY_P50,
           DELIVERY_P99,
@@ -238,6 +247,24 @@ final class TopicsChecker {
         .map(each -> publications.get(each.getValue()))
         .filter(publication -> publication != null && publication.at() > since)
         .count();
+  }
+
+  /** Checks a delivery to a consumer that may have a filter. */
+  void filtered(TopicMessage message, String keyPrefix, String consumer) {
+    context.count(FILTERED, keyPrefix.isEmpty() ? 0 : 1);
+    if (!DerivedHeaders.matches(message.text(), keyPrefix)) {
+      context.fail(
+          "message %d has passed the filter of %s".formatted(message.sequence(), consumer));
+    }
+  }
+
+  void rewound() {
+    context.count(REWINDS);
+  }
+
+  void overtaken(String how) {
+    context.count(OVERTAKEN);
+    context.fail(how);
   }
 
   void missedByGroup(long count) {

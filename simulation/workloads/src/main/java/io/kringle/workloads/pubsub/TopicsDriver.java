@@ -66,6 +66,8 @@ public final class TopicsDriver implements Driver {
 
   private static final List<Long> QUOTAS =
       List.of(1_000L, 4_000L, Retention.DEFAULT.backlogBytes());
+  private static final List<String> KEY_PREFIXES = List.of("key", "key 1");
+  private static final double GROUP_FILTERS = 0.25;
   private static final double DROPS = 0.3;
 
   /** In every fourth seed, bursts go to topics with close ids, whose appends share requests. */
@@ -73,6 +75,7 @@ public final class TopicsDriver implements Driver {
 
   private static final double IS_DURABLE = 0.3;
   private static final double IS_BROADCAST = 0.05;
+  private static final double REWINDS = 0.03;
 
   private final RingContext context;
   private final SeededRandom random;
@@ -84,6 +87,8 @@ public final class TopicsDriver implements Driver {
   private final TopicsPublisher publisher;
   private final List<TopicsSubscriber> subscribers = new ArrayList<>();
   private final List<ConsumerGroupChecker> groups = new ArrayList<>();
+  private final List<FilteredSubscriber> filtered = new ArrayList<>();
+  private final List<SimulatedRewind> rewinds = new ArrayList<>();
 
   private TopicsDriver(RingContext context) {
     this.context = context;
@@ -141,6 +146,10 @@ public final class TopicsDriver implements Driver {
             "the limit of " + name, node -> node.kringle().topics().setRetention(name, limited));
       }
       addGroup(name, drops(topic));
+      addFiltered(topic, Optional.of("filter").filter(_ -> random.chance(IS_DURABLE)));
+      if (!context.isLight()) {
+        addFiltered(topic, Optional.empty());
+      }
     }
     for (int i = 0; i < (context.isLight() ? 2 : context.config().get(SUBSCRIBERS)); i++) {
       SubscribeOptions options =
@@ -157,12 +166,34 @@ public final class TopicsDriver implements Driver {
     return TopicsPublisher.isLimited(topic) && limited.whenFull() == WhenFull.DROP_OLDEST;
   }
 
+  private void addFiltered(int topic, Optional<String> durable) {
+    SubscribeOptions options =
+        SubscribeOptions.DEFAULT
+            .keyPrefix(random.pick(KEY_PREFIXES))
+            .buffer(random.between(1, 64), 1_000);
+    FilteredSubscriber subscriber =
+        new FilteredSubscriber(
+            context,
+            checker,
+            topics.get(topic),
+            durable.map(options::durable).orElse(options),
+            durable.isPresent() ? drops(topic) : TopicsPublisher.isLimited(topic));
+    filtered.add(subscriber);
+    subscriber.begin();
+  }
+
   private void addGroup(String topic, boolean drops) {
     boolean isPoisoned =
         !context.hasOperator() && context.config().faults().contains(FaultKind.POISON);
+    String keyPrefix = random.chance(GROUP_FILTERS) ? random.pick(KEY_PREFIXES) : "";
     ConsumerGroupChecker group =
-        new ConsumerGroupChecker(checker, topic, "sharers of " + topic, isPoisoned, drops);
+        new ConsumerGroupChecker(
+            checker, topic, "sharers of " + topic, keyPrefix, isPoisoned, drops);
     groups.add(group);
+    // A restore would undo a rewind, and a topic that drops messages may turn it into a skip.
+    if (!context.hasOperator() && !drops) {
+      rewinds.add(new SimulatedRewind(context, checker, group));
+    }
     for (int i = 0; i < (context.isLight() ? 2 : 3); i++) {
       new SimulatedConsumer(context, checker, group).begin();
     }
@@ -195,6 +226,9 @@ public final class TopicsDriver implements Driver {
     if (random.chance(IS_BROADCAST)) {
       broadcasts.act(node);
     }
+    if (!rewinds.isEmpty() && random.chance(REWINDS)) {
+      random.pick(rewinds).attempt(node);
+    }
     publisher.act(node);
   }
 
@@ -215,6 +249,8 @@ public final class TopicsDriver implements Driver {
   @Override
   public void ringDestroyed(long backupNanos) {
     subscribers.forEach(each -> each.ringDestroyed(backupNanos));
+    groups.forEach(ConsumerGroupChecker::restored);
+    filtered.forEach(FilteredSubscriber::restored);
     checker.restoredFrom(backupNanos);
   }
 
@@ -248,9 +284,11 @@ public final class TopicsDriver implements Driver {
             group::readLetters);
       }
     }
-    return Stream.concat(
+    return Stream.of(
             subscribers.stream().filter(each -> !each.hasAll()),
+            filtered.stream().filter(each -> !each.hasAll()),
             groups.stream().filter(each -> !each.hasAll()))
+        .<Object>flatMap(each -> each)
         .findFirst()
         .map(each -> each + " has not received all messages");
   }
@@ -287,6 +325,7 @@ public final class TopicsDriver implements Driver {
   public void checkHistory() {
     subscribers.forEach(TopicsSubscriber::check);
     groups.forEach(ConsumerGroupChecker::check);
+    filtered.forEach(FilteredSubscriber::check);
     broadcasts.check();
     checker.checkOutcomes();
   }

@@ -1,6 +1,9 @@
 package io.kringle.workloads.pubsub;
 
 import io.kringle.common.Bytes;
+import io.kringle.pubsub.messages.FilterMessage.Match;
+import io.kringle.pubsub.messages.FilterMessage.Matches;
+import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.TreeMessage.MessageBatch;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
@@ -17,10 +20,12 @@ import io.kringle.routing.messages.RoutingMessage.Reply;
 import io.kringle.sim.WorldFilter;
 import io.kringle.workloads.Forgery;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Bugs that topics may have, as worlds that make a sound node behave as if it had them. A filter is
@@ -163,17 +168,74 @@ final class PlantedTopicBugs {
             Ledgers.Hold hold = change.hold();
             Ledgers.Hold released =
                 new Ledgers.Hold(hold.holder(), hold.generation(), Optional.empty(), hold.epoch());
-            Bytes body = Bytes.of(codec.encode(new ChangeHold(change.name(), released)));
-            return new Hop(
-                hop.sequence(),
-                hop.kind(),
-                hop.key(),
-                hop.origin(),
-                hop.request(),
-                hop.hops(),
-                body);
+            return withBody(codec, hop, new ChangeHold(change.name(), released));
           }
           return message;
         });
+  }
+
+  /** A key released too early: a member reports the messages that it still handles as done. */
+  static WorldFilter keyReleasedTooEarly(Codec codec) {
+    return sending(() ->
+        message ->
+            message instanceof Hop hop
+                    && codec.decode(hop.body().array()) instanceof MemberReport report
+                ? withBody(codec, hop, allDone(report))
+                : message);
+  }
+
+  private static MemberReport allDone(MemberReport report) {
+    return new MemberReport(
+        report.name(),
+        report.node(),
+        report.profile(),
+        report.member(),
+        report.serial(),
+        report.startAfter(),
+        report.replaces(),
+        report.concurrency(),
+        report.ackTimeoutMillis(),
+        report.leaving(),
+        report.epoch(),
+        List.of(),
+        List.of(),
+        Stream.concat(report.done().stream(), report.inFlight().stream()).toList(),
+        report.returned(),
+        report.declined(),
+        report.reasons(),
+        report.attempts(),
+        report.pauseMillis(),
+        report.dispatcher(),
+        report.busyKeys(),
+        report.keyPrefix());
+  }
+
+  /** A filter too strict: its host passes over some matches for a client. */
+  static WorldFilter matchFilteredOut() {
+    return sending(() ->
+        message ->
+            message instanceof Matches(List<Match> matches)
+                ? new Matches(matches.stream().map(PlantedTopicBugs::withoutEven).toList())
+                : message);
+  }
+
+  private static Match withoutEven(Match match) {
+    return new Match(
+        match.filter(),
+        match.after(),
+        match.upTo(),
+        match.message().filter(message -> message.sequence() % 2 != 0),
+        match.isGap());
+  }
+
+  private static Hop withBody(Codec codec, Hop hop, Message body) {
+    return new Hop(
+        hop.sequence(),
+        hop.kind(),
+        hop.key(),
+        hop.origin(),
+        hop.request(),
+        hop.hops(),
+        Bytes.of(codec.encode(body)));
   }
 }

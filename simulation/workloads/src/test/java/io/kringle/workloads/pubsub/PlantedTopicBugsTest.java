@@ -26,6 +26,8 @@ class PlantedTopicBugsTest {
     CONFIRMED_TOO_EARLY(1, "crash"),
     ACCEPTOR_NOT_REMEMBERED(1, ""),
     BACKLOG_NOT_HELD(1, ""),
+    KEY_RELEASED_TOO_EARLY(1, ""),
+    MATCH_FILTERED_OUT(1, ""),
     ITEMS_FORGOTTEN_IN_A_MERGE(1, "drain");
 
     private final long first;
@@ -43,6 +45,8 @@ class PlantedTopicBugsTest {
         case CONFIRMED_TOO_EARLY -> PlantedTopicBugs.confirmedTooEarly();
         case ACCEPTOR_NOT_REMEMBERED -> PlantedTopicBugs.acceptorNotRemembered(codec);
         case BACKLOG_NOT_HELD -> PlantedTopicBugs.backlogNotHeld(codec);
+        case KEY_RELEASED_TOO_EARLY -> PlantedTopicBugs.keyReleasedTooEarly(codec);
+        case MATCH_FILTERED_OUT -> PlantedTopicBugs.matchFilteredOut();
         case ITEMS_FORGOTTEN_IN_A_MERGE -> new ForgetfulMerge(codec, Forgotten.ITEMS);
       };
     }
@@ -51,8 +55,12 @@ class PlantedTopicBugsTest {
       return switch (this) {
         case GAP_CHECK_FORGOTTEN, SEQUENCE_RESTARTED ->
             outcome.measurements().count(TopicsChecker.DUPLICATED);
-        case CONFIRMED_TOO_EARLY, BACKLOG_NOT_HELD, ITEMS_FORGOTTEN_IN_A_MERGE ->
+        case CONFIRMED_TOO_EARLY,
+            BACKLOG_NOT_HELD,
+            MATCH_FILTERED_OUT,
+            ITEMS_FORGOTTEN_IN_A_MERGE ->
             outcome.measurements().count(TopicsChecker.LOST);
+        case KEY_RELEASED_TOO_EARLY -> outcome.measurements().count(TopicsChecker.OVERTAKEN);
         case ACCEPTOR_NOT_REMEMBERED -> outcome.measurements().count(TopicsChecker.HANDLED_TWICE);
       };
     }
