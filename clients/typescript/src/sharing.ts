@@ -142,7 +142,7 @@ export class Sharing {
   take(): [open: typeof openStream, release: () => void] {
     if (this.#unshared >= MAX_UNSHARED) return [(transport, request) => this.#open(transport, request), () => {}];
     this.#unshared++;
-    return [openStream, () => void this.#unshared--];
+    return [openStream, () => this.#unshared--];
   }
 
   async #open(transport: Transport, request: Request): Promise<Opened> {

@@ -1,6 +1,7 @@
 package io.kringle.common;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,7 +47,7 @@ public final class PrefixIndex<V> {
   public List<V> matching(String key) {
     List<V> found = new ArrayList<>();
     for (int length : lengths.headMap(key.length(), true).keySet()) {
-      found.addAll(values.getOrDefault(key.substring(0, length), Set.of()));
+      found.addAll(values.getOrDefault(key.substring(0, length), Collections.emptySet()));
     }
     return found;
   }

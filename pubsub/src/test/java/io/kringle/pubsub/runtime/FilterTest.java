@@ -125,6 +125,23 @@ final class FilterTest {
   }
 
   @Test
+  void filtersThatCatchUpOverTheSameMessagesEachFindTheirOwn() {
+    List<String> keys = List.of("a", "customer/42/x", "customer/43/", "d/1", "d/2", "z");
+    List<Long> numbers = new ArrayList<>();
+    for (String key : keys) {
+      publishOthers(511);
+      numbers.add(publish(key, 10));
+    }
+    publishOthers(600);
+
+    for (int i = 0; i < keys.size(); i++) {
+      consume(Kind.ON_SERVER, keys.get(i), new Start.Oldest());
+      ring.run(Duration.ofMillis(300));
+    }
+    assertThat(received).isEqualTo(numbers);
+  }
+
+  @Test
   void otherMessagesDoNotReachTheClient() {
     consume(Kind.ON_CLIENT, MINE, new Start.Now());
     publishOthers(100);

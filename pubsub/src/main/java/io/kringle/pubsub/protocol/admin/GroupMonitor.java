@@ -53,7 +53,7 @@ public final class GroupMonitor {
     this.context = context;
     this.index = index;
     this.inspector = inspector;
-    this.holds = new HoldRepair(context, index, inspector);
+    this.holds = new HoldRepair(context, index);
   }
 
   /** Starts to check periodically whether a measurement or a {@link HoldRepair} is due. */

@@ -28,7 +28,6 @@ final class HoldRepair {
 
   private final TopicsContext context;
   private final TopicIndex index;
-  private final TopicInspector inspector;
 
   /** The term in which the latest walk began; empty if that has failed. */
   private Optional<LeaderTerm> walked = Optional.empty();
@@ -36,10 +35,9 @@ final class HoldRepair {
   private boolean isWalking;
   private Timer repetition = Timer.NONE;
 
-  HoldRepair(TopicsContext context, TopicIndex index, TopicInspector inspector) {
+  HoldRepair(TopicsContext context, TopicIndex index) {
     this.context = context;
     this.index = index;
-    this.inspector = inspector;
   }
 
   /** Begins a walk if this node has become the leader of the index. */

@@ -165,6 +165,11 @@ final class TopicCursor extends Cursor {
     enter(log.epochs());
     boolean proceeds = isOpen;
     while (proceeds) {
+      while (isFiltered()
+          && !hasUnreportedGap()
+          && all.blocks().lacks(epoch, next, options.keyPrefix())) {
+        next += KeyBlocks.SIZE;
+      }
       Optional<NumberedMessage> message = find();
       proceeds =
           makeRoom(message.map(reassembler::size).orElse(0))
@@ -183,6 +188,9 @@ final class TopicCursor extends Cursor {
     if (key.isEmpty()) {
       readKey(message);
       return false;
+    }
+    if (log.last() - next >= KeyBlocks.SIZE) {
+      all.blocks().add(epoch, next, key.get());
     }
     if (key.get().startsWith(options.keyPrefix())) {
       matched = next;

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -37,7 +38,8 @@ public final class TreeCursors {
 
   private boolean isDelivering;
 
-  private static final class Filtered {
+  private final class Filtered {
+    final KeyBlocks blocks = new KeyBlocks(context.payloads());
     final Set<TopicCursor> all = new LinkedHashSet<>();
     final Set<TopicCursor> awake = new LinkedHashSet<>();
     final PrefixIndex<TopicCursor> resting = new PrefixIndex<>();
@@ -72,9 +74,23 @@ public final class TreeCursors {
   void remove(TopicCursor cursor) {
     if (filtered != null && filtered.all.remove(cursor)) {
       filtered.awake.remove(cursor);
-      filtered = filtered.all.isEmpty() ? null : filtered;
+      if (filtered.all.isEmpty()) {
+        filtered.blocks.clear();
+        filtered = null;
+      }
     } else {
       unfiltered.remove(cursor);
+    }
+  }
+
+  /** Returns the keys that the filters have passed. There must be a filter. */
+  KeyBlocks blocks() {
+    return Objects.requireNonNull(filtered).blocks;
+  }
+
+  public void shrinkCache() {
+    if (filtered != null) {
+      filtered.blocks.clear();
     }
   }
 
@@ -147,6 +163,7 @@ public final class TreeCursors {
 
   public void beat() {
     if (filtered != null && ++filtered.beats % POSITION_BEATS == 0) {
+      filtered.blocks.age();
       List.copyOf(filtered.all).forEach(TopicCursor::tellPosition);
     }
   }

@@ -64,7 +64,7 @@ final class GroupMembers {
     member.ackTimeoutNanos = report.ackTimeoutMillis() * 1_000_000;
     member.attempts = report.attempts();
     member.pauseMillis = Math.min(report.pauseMillis(), GroupOptions.MAX_RETRY_DELAY.toMillis());
-    member.busyKeys = Set.copyOf(report.busyKeys());
+    member.busyKeys = new HashSet<>(report.busyKeys());
     member.lastSeen = context.world().now();
     member.wasPresumedDead = context.ring().isFailed(report.node().id());
     return Optional.of(member);
@@ -159,7 +159,7 @@ final class GroupMembers {
     final HandlerProgress progress = new HandlerProgress();
 
     private @Nullable Peer node;
-    private Set<Long> busyKeys = Set.of();
+    private Set<Long> busyKeys = new HashSet<>();
     private int concurrency;
     private long ackTimeoutNanos;
     int attempts;

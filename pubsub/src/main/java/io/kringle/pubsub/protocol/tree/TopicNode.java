@@ -346,6 +346,7 @@ public final class TopicNode {
   void shrinkHistory() {
     log.history().shrink();
     log.shrinkEarly();
+    cursors.shrinkCache();
   }
 
   void end() {
