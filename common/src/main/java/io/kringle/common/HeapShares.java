@@ -24,7 +24,7 @@ public enum HeapShares {
   TRANSACTIONS(7, 17),
   /** Changes that wait for the listeners of watches. */
   WATCHES(3),
-  /** The topics in which the node takes part, without their messages. */
+  /** The topics in which the node takes part, without their messages, and its clients' filters. */
   TOPICS(8),
   /** The bookkeeping of the consumer groups that the node leads. */
   CONSUMER_GROUPS(4),

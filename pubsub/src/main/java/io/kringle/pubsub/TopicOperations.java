@@ -11,7 +11,6 @@ import io.kringle.SubscribeOptions;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.pubsub.messages.ConsumerMessage.Attempts;
 import io.kringle.replication.LedgerEpochs;
 import java.time.Duration;
 import java.util.List;

@@ -52,7 +52,7 @@ class DisconnectedRequestsTest {
           "the node answers it at once",
           "/(|console.*|webrtc.*|.*z|metrics|v1/(whoami|ring|openapi.json|peers|peers/[^/]*))",
           "it opens or serves a stream, which ends with its connection",
-          "/v1/(watch|work/.*|webrtc/.*|.*/work|.*/commands|services/[^/]*)",
+          "/v1/(watch|streams.*|work/.*|webrtc/.*|.*/work|.*/commands|services/[^/]*)",
           "it keeps or frees a lease",
           "/v1/leases/.lease./.fence.(/renew)?");
 
@@ -67,6 +67,7 @@ class DisconnectedRequestsTest {
           Map.entry("dropEntityTimer", "?name=a"),
           Map.entry("putSchedule", "?every=1h"),
           Map.entry("republishDeadLetter", "?message=1"),
+          Map.entry("seek", "?group=a&to=now"),
           Map.entry("setExpiry", "?ttl=10s"),
           Map.entry("setRetryPolicy", "?retry-delay=1s"));
 

@@ -81,7 +81,7 @@ class RouteLookupTest {
         "/v1/topics/t/retension | a slash in {topic} must be written as %2F;"
             + " did you mean /v1/topics/t/retention?",
         "/v1/topics/bread/white | a slash in {topic} must be written as %2F;"
-            + " expected one of anycast, batch, durable, groups, retention, status"
+            + " expected one of anycast, batch, durable, groups, retention, seek, status"
             + " after /v1/topics/bread/",
         "/metrics/x | the URL path must end after /metrics",
         "/healthz/ | the URL path must end after /healthz"

@@ -66,6 +66,7 @@ class RoutePermissionsTest {
       POST /v1/topics/{topic}/anycast publish
       GET /v1/topics/{topic}/anycast work
       PUT /v1/topics/{topic}/retention -
+      POST /v1/topics/{topic}/seek -
       DELETE /v1/topics/{topic}/durable/{name...} -
       DELETE /v1/topics/{topic}/groups/{group} -
       GET /v1/topics/{topic}/groups/{group}/dead-letters read
@@ -107,6 +108,8 @@ class RoutePermissionsTest {
       PUT /v1/queues/{queue}/schedules/{schedule}/pause publish
       DELETE /v1/queues/{queue}/schedules/{schedule}/pause publish
       GET /v1/queues/{queue}/work work
+      GET /v1/streams read,work
+      POST /v1/streams/{stream} read,work
       POST /v1/work/{stream}/{number} work
       POST /v1/work/{stream}/{number}/heartbeat work
       POST /v1/work/{stream} work
@@ -283,6 +286,8 @@ class RoutePermissionsTest {
           "/v1/singletons",
           "/v1/caches",
           "/v1/entities",
+          "/v1/streams",
+          "/v1/streams/{stream}",
           "/v1/work/{stream}/{number}",
           "/v1/work/{stream}/{number}/heartbeat",
           "/v1/work/{stream}");

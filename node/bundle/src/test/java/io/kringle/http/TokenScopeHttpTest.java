@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -124,6 +125,25 @@ final class TokenScopeHttpTest {
     assertThat(send(limited, "GET", list + "?prefix=de", "").body())
         .contains("demo")
         .doesNotContain(SECRET);
+  }
+
+  @Test
+  void streamsOnASharedConnectionNeedTheirOwnPermission() {
+    try (Stream<String> lines = open(limited, "/v1/streams").body()) {
+      Iterator<String> data = lines.filter(line -> line.startsWith("data: ")).iterator();
+      String path = data.next().replaceAll(".*\"(/v1/streams/.*)\".*", "$1");
+      String change = "{\"changes\": [{\"stream\": %d, \"open\": \"%s\"}]}";
+
+      assertProblem(send(root, "POST", path, change.formatted(1, "/v1/topics/secret")), 404);
+      int stream = 0;
+      for (String denied :
+          List.of("/v1/topics/secret", "/v1/watch?prefix=s", "/v1/watch?prefix=")) {
+        send(limited, "POST", path, change.formatted(++stream, denied));
+        assertThat(data.next()).as(denied).contains("\"status\":403");
+      }
+      send(limited, "POST", path, change.formatted(++stream, "/v1/watch?key=demo1"));
+      assertThat(data.next()).contains("demo1");
+    }
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.node.hosts.HostMessage;
 import io.kringle.peers.messages.ChannelMessage;
 import io.kringle.peers.protocol.Introduction;
+import io.kringle.pubsub.messages.FilterMessage;
 import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TreeMessage;
@@ -43,6 +44,8 @@ class MessageRolesTest {
           TreeMessage.class,
           RingWideMessage.class,
           GroupMessage.Handled.class,
+          FilterMessage.Matches.class,
+          FilterMessage.FilterAcks.class,
           LeaseMessage.Granted.class,
           BlobMessage.ReportNow.class,
           CacheMessage.CapacityRequest.class,

@@ -1,8 +1,8 @@
 package io.kringle.pubsub.messages;
 
-import io.kringle.Headers;
 import io.kringle.Names;
 import io.kringle.common.Ranges;
+import io.kringle.pubsub.Attempts;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.replication.CollectionKind;
@@ -285,21 +285,6 @@ public sealed interface ConsumerMessage extends Message {
 
     public IndexEntry consumer() {
       return new IndexEntry(IndexMessage.Kind.DURABLE, topic, name);
-    }
-  }
-
-  /**
-   * What a consumer has made of an unacknowledged message so far.
-   *
-   * @param key its ordering key; empty if it has none
-   * @param error the reason for the last failure; empty if that is unknown
-   */
-  record Attempts(long sequence, String key, int failures, String error) {
-    public Attempts {
-      Ranges.number("a message", sequence);
-      key = Ranges.cut(key, Headers.MAX_ORDERING_KEY_BYTES);
-      Ranges.count("failures", failures);
-      error = Ranges.cut(error, LastFailure.MAX_REASON_LENGTH);
     }
   }
 

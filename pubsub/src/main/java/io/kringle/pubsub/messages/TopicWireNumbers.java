@@ -1,5 +1,6 @@
 package io.kringle.pubsub.messages;
 
+import io.kringle.pubsub.Attempts;
 import io.kringle.pubsub.GroupName;
 import io.kringle.ring.Schema;
 
@@ -82,7 +83,7 @@ public final class TopicWireNumbers {
         .addCarried(1029, FilterMessage.LostFilters.class)
         .add(1030, FilterMessage.Match.class)
         .add(1031, FilterMessage.FilterPosition.class)
-        .add(1032, ConsumerMessage.Attempts.class)
+        .add(1032, Attempts.class)
         .add(1033, ConsumerMessage.Parking.class)
         .add(1034, ConsumerMessage.ParkedKey.class);
   }

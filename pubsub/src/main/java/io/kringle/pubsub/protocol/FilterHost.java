@@ -2,8 +2,6 @@ package io.kringle.pubsub.protocol;
 
 import io.kringle.SubscribeOptions;
 import io.kringle.common.Failure;
-import io.kringle.common.FairShare;
-import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.messages.FilterMessage.CheckFilters;
@@ -35,14 +33,13 @@ import java.util.Optional;
  */
 final class FilterHost {
   /** The assumed heap of a filter, without its prefix. */
-  private static final int FILTER_BYTES = 1 << 10;
+  private static final int FILTER_BYTES = 1_200;
 
   private static final Duration MAX_SILENCE = RemoteFilters.CHECK_INTERVAL.multipliedBy(5);
 
   private final TopicsContext context;
   private final TopicTable topics;
   private final PeerBatches<Match> matches;
-  private final FairShare shares;
   private final Map<Key, Entry> filters = new LinkedHashMap<>();
   private boolean isSweeping;
 
@@ -58,8 +55,6 @@ final class FilterHost {
             context,
             match -> match.message().map(it -> it.payload().size()).orElse(0),
             Matches::new);
-    this.shares =
-        FairShare.ofStored(Long.MAX_VALUE, HeapShares.TOPICS.of(context.world().maxHeapBytes()));
     context
         .routing()
         .onDeliver(OpenFilter.class, (_, request, responder) -> open(request, responder));
@@ -78,7 +73,7 @@ final class FilterHost {
       responder.fail(Failure.Kind.UNAVAILABLE, "this node cannot open the filter");
       return;
     }
-    if (!shares.tryAdd(token, bytes)) {
+    if (!topics.tryReserve(token, bytes)) {
       String reason =
           "node %s has %d filters of clients, which is all that its heap allows this token; raise"
               + " -Xmx, or use more clients";
@@ -124,7 +119,7 @@ final class FilterHost {
   private void end(HostedFilter filter) {
     if (isOpen(filter)) {
       Entry entry = Objects.requireNonNull(filters.remove(keyOf(filter)));
-      shares.add(entry.token(), 0, -entry.bytes());
+      topics.release(entry.token(), entry.bytes());
     }
     filter.cancel();
   }

@@ -124,7 +124,7 @@ public final class Topics implements TopicOperations {
             services,
             config,
             new TopicsCounters(),
-            new PageFetcher(ledgers, config.publishTimeout()),
+            new PageFetcher(world, ledgers, config.publishTimeout()),
             chunks,
             new MessageKeys(chunks),
             new ChildSender(world),

@@ -1,9 +1,9 @@
 package io.kringle.pubsub.runtime;
 
 import io.kringle.node.spi.Envelope;
+import io.kringle.pubsub.Attempts;
 import io.kringle.pubsub.Rejection;
 import io.kringle.pubsub.TopicOperations.Event;
-import io.kringle.pubsub.messages.ConsumerMessage.Attempts;
 import java.util.concurrent.CompletableFuture;
 
 /**

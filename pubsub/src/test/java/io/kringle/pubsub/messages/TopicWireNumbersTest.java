@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.common.Bytes;
+import io.kringle.pubsub.Attempts;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.protocol.Cluster;
 import io.kringle.pubsub.protocol.Cluster.Node;
@@ -71,7 +72,7 @@ class TopicWireNumbersTest {
     expected.addAll(List.of(FilterMessage.class.getPermittedSubclasses()));
     expected.addAll(List.of(FilterMessage.Match.class, FilterMessage.FilterPosition.class));
     expected.addAll(List.of(ConsumerMessage.Parking.class, ConsumerMessage.ParkedKey.class));
-    expected.add(ConsumerMessage.Attempts.class);
+    expected.add(Attempts.class);
     expected.addAll(List.of(GroupName.class, ConsumerMessage.FailedMessage.class));
     expected.addAll(List.of(ConsumerMessage.LastFailure.class, GroupMessage.FailureReason.class));
     expected.addAll(List.of(MessageId.class, NumberedMessage.class, TreeMessage.Branch.class));

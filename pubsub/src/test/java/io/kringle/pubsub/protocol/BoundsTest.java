@@ -134,7 +134,9 @@ class BoundsTest {
                   TIGHT,
                   new TopicsCounters(),
                   new PageFetcher(
-                      new FakeLedgers(world, node.peer, cluster.ledgers), TIGHT.publishTimeout()),
+                      world,
+                      new FakeLedgers(world, node.peer, cluster.ledgers),
+                      TIGHT.publishTimeout()),
                   chunks,
                   new MessageKeys(chunks),
                   new ChildSender(world),

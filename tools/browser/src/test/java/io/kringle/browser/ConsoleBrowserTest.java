@@ -11,13 +11,16 @@ import io.kringle.BlobOptions;
 import io.kringle.DurableEntity;
 import io.kringle.EntityType;
 import io.kringle.GroupOptions;
+import io.kringle.Headers;
 import io.kringle.Kringle;
 import io.kringle.KringleCache;
 import io.kringle.KringleQueue;
 import io.kringle.NonRetryableException;
 import io.kringle.Registration;
+import io.kringle.SubscribeOptions;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.TokenJson;
+import io.kringle.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -28,6 +31,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +89,47 @@ final class ConsoleBrowserTest extends ConsoleFixture {
 
     assertThat(page.getByText("Dead letter 1 is message 3 of jobs.")).isVisible();
     assertThat(node.topics().deadLetters("jobs", "a/b", 0).await()).hasSize(1);
+  }
+
+  @Test
+  void stuckSubscriptionIsShownAndMovedAfterItsEffectIsConfirmed() {
+    BlockingQueue<String> handled = new LinkedBlockingQueue<>();
+    node.topics()
+        .subscribe(
+            "parcels",
+            message -> {
+              if (message.sequence() == 1) {
+                throw new IllegalStateException("no address");
+              }
+              handled.add(message.orderingKey().orElse(""));
+            },
+            SubscribeOptions.DEFAULT.durable("labels"))
+        .await();
+    node.topics().publish("parcels", new byte[0], Headers.orderingKey(MARKUP)).await();
+    signIn(admin, "topics?topic=parcels");
+    page.getByLabel("Message", new Page.GetByLabelOptions().setExact(true)).fill("packed");
+    page.getByLabel("Ordering key").fill("parcel/ø,1");
+    button("Publish").click();
+
+    Await.await()
+        .until(() ->
+            node.topics()
+                .describe("parcels")
+                .await()
+                .orElseThrow()
+                .durables()
+                .getFirst()
+                .stuck()
+                .isPresent());
+    assertThat(page.locator("td").first()).containsText("no address");
+    assertThat(page.locator("td").first()).containsText(MARKUP);
+    page.locator("summary").getByText("Seek").click();
+    page.getByLabel("a number or a time").fill("2");
+    button("Move").click();
+    assertThat(page.locator("dialog")).containsText("repeat 0 messages, and skip 1");
+    page.locator("dialog button").getByText("Move").click();
+
+    Await.await().until(() -> "parcel/ø,1".equals(handled.peek()));
   }
 
   @Test

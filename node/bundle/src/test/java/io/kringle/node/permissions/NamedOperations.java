@@ -32,6 +32,7 @@ import io.kringle.TaskRequest;
 import io.kringle.TopicEvent;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
+import io.kringle.TopicSubscription;
 import io.kringle.common.access.Role;
 import io.kringle.node.permissions.Operation.Caller;
 import io.kringle.node.permissions.Operation.Scope;
@@ -235,6 +236,19 @@ record NamedOperations(Operations table) {
 
   private void managingTopics() {
     used("describe", KringleTopics::describe, READ, MONITOR);
+    add(
+        "topics.describe with a filter",
+        at -> {
+          KringleTopics member = at.member().topics();
+          SubscribeOptions filtered = SubscribeOptions.DEFAULT.durable("f").keyPrefix("k");
+          return member
+              .subscribe(at.name(), message -> {}, filtered)
+              .thenCompose(TopicSubscription::cancel)
+              .thenCompose(left -> member.publish(at.name(), BYTES))
+              .thenCompose(published -> at.client().topics().describe(at.name()));
+        },
+        READ,
+        MONITOR);
     used("list", (topics, name) -> topics.list(name, ""), MONITOR);
     used("deleteSubscription", (topics, name) -> topics.deleteSubscription(name, "d"), ADMIN);
     used(

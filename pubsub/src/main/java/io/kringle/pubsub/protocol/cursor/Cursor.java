@@ -26,7 +26,7 @@ import java.util.OptionalInt;
  *   <li>Unacknowledged messages stay within {@link SubscribeOptions}.
  * </ol>
  */
-abstract sealed class Cursor permits TopicCursor, RemoteCursor {
+abstract class Cursor {
   private static final long NONE = -1;
 
   final TopicsContext context;

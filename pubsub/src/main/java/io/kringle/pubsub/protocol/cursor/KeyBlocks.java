@@ -11,7 +11,7 @@ import java.util.Map;
  * the first finds their keys, and the others skip each block without a match.
  */
 final class KeyBlocks {
-  static final int SIZE = 256;
+  static final int SIZE = 64;
 
   private static final int MAX_BYTES = 16 << 20;
   private static final int KEY_BYTES = 48;

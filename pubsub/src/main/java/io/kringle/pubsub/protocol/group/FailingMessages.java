@@ -1,7 +1,7 @@
 package io.kringle.pubsub.protocol.group;
 
+import io.kringle.pubsub.Attempts;
 import io.kringle.pubsub.GroupName;
-import io.kringle.pubsub.messages.ConsumerMessage.Attempts;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.protocol.group.PendingMessages.Pending;

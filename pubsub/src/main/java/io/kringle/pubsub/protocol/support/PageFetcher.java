@@ -5,6 +5,7 @@ import io.kringle.common.Result;
 import io.kringle.common.Window;
 import io.kringle.replication.LedgerName;
 import io.kringle.replication.Ledgers;
+import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,17 +23,28 @@ import java.util.function.Consumer;
  */
 public final class PageFetcher {
   private static final int MAX_IN_FLIGHT = 16;
+
+  /** So few that shared reads meet, and leave the leader time for publishes. */
+  private static final int MAX_SHARED_IN_FLIGHT = 2;
+
+  /** Thousands may wait for a shared page, and must not keep the node from its other work. */
+  private static final int READERS_PER_STEP = 64;
+
+  private static final Duration PAUSE = Duration.ofMillis(1);
   private static final long MAX_BUFFERED_BYTES = 16L << 20;
 
+  private final World world;
   private final Ledgers ledgers;
   private final Duration timeout;
   private final Map<PageKey, List<Consumer<Result<Ledgers.Page>>>> waiting = new LinkedHashMap<>();
   private final Window reads = new Window(MAX_IN_FLIGHT);
+  private final Window sharedReads = new Window(MAX_SHARED_IN_FLIGHT);
   private long kept;
 
   private record PageKey(LedgerName ledger, long after, boolean isShared) {}
 
-  public PageFetcher(Ledgers ledgers, Duration timeout) {
+  public PageFetcher(World world, Ledgers ledgers, Duration timeout) {
+    this.world = world;
     this.ledgers = ledgers;
     this.timeout = timeout;
   }
@@ -52,7 +64,7 @@ public final class PageFetcher {
 
   private void read(PageKey key, Consumer<Result<Ledgers.Page>> done) {
     waiting.computeIfAbsent(key, none -> new ArrayList<>()).add(done);
-    reads.submitIfAbsent(key, release -> start(key, release));
+    (key.isShared() ? sharedReads : reads).submitIfAbsent(key, release -> start(key, release));
   }
 
   private void start(PageKey key, Runnable release) {
@@ -62,27 +74,38 @@ public final class PageFetcher {
         key.after(),
         timeout,
         page -> {
-          List<Runnable> others =
-              key.isShared() ? page.fold(read -> share(key, read), _ -> List.of()) : List.of();
-          readers.forEach(reader -> reader.accept(page));
-          others.forEach(Runnable::run);
-          release.run();
+          if (key.isShared()) {
+            readers.addAll(page.fold(read -> withdrawWithin(key.ledger(), read), _ -> List.of()));
+            passOn(page, readers, release);
+          } else {
+            readers.forEach(reader -> reader.accept(page));
+            release.run();
+          }
         });
   }
 
-  /** Withdraws the waiting reads that begin within a page, and returns their completions. */
-  private List<Runnable> share(PageKey read, Ledgers.Page page) {
-    List<Runnable> completions = new ArrayList<>();
-    List<Ledgers.Item> items = page.items();
-    for (int i = 0; i < items.size() && !waiting.isEmpty(); i++) {
-      PageKey key = new PageKey(read.ledger(), items.get(i).sequence() - 1, true);
-      if (reads.withdraw(key)) {
-        // A cursor finds its message in a page that begins earlier.
-        Objects.requireNonNull(waiting.remove(key))
-            .forEach(reader -> completions.add(() -> reader.accept(Result.ok(page))));
+  /** Withdraws the shared reads that begin within a page, and returns their readers. */
+  private List<Consumer<Result<Ledgers.Page>>> withdrawWithin(
+      LedgerName ledger, Ledgers.Page page) {
+    List<Consumer<Result<Ledgers.Page>>> readers = new ArrayList<>();
+    for (Ledgers.Item item : page.items()) {
+      PageKey key = new PageKey(ledger, item.sequence() - 1, true);
+      if (sharedReads.withdraw(key)) {
+        readers.addAll(Objects.requireNonNull(waiting.remove(key)));
       }
     }
-    return completions;
+    return readers;
+  }
+
+  private void passOn(
+      Result<Ledgers.Page> page, List<Consumer<Result<Ledgers.Page>>> readers, Runnable release) {
+    int count = Math.min(READERS_PER_STEP, readers.size());
+    readers.subList(0, count).forEach(reader -> reader.accept(page));
+    if (count < readers.size()) {
+      world.after(PAUSE, () -> passOn(page, readers.subList(count, readers.size()), release));
+    } else {
+      release.run();
+    }
   }
 
   /** Reserves buffer space for a page if available. The caller must {@link #release} it. */

@@ -4,7 +4,7 @@ import io.kringle.Finding;
 import io.kringle.Names;
 import io.kringle.common.BoundedMap;
 import io.kringle.node.spi.HealthReport;
-import io.kringle.pubsub.messages.ConsumerMessage.Attempts;
+import io.kringle.pubsub.Attempts;
 import io.kringle.pubsub.messages.HoldNames;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.ring.World;

@@ -110,6 +110,15 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
     return topic;
   }
 
+  /** Counts the heap of a filter of a client, unless its token has had its share. */
+  public boolean tryReserve(String token, int bytes) {
+    return shares.tryAdd(token, bytes);
+  }
+
+  public void release(String token, int bytes) {
+    shares.add(token, 0, -bytes);
+  }
+
   /** Names the limit that keeps a token from adding a topic, and the way out. */
   public String describeLimit(String token) {
     boolean isShare = !token.equals(FairShare.ANONYMOUS) && shares.admits(FairShare.ANONYMOUS);
