@@ -475,14 +475,14 @@ public interface KringleStore {
    *
    * @param listener is called sequentially for each change, and may block
    * @return a stage that completes when the watch is open; fails with {@code OVERLOADED} if this
-   *     node already has 1 024 watches, and with {@code PERMISSION_DENIED} if its token does not
-   *     permit it
+   *     node already has more than 32 000 watches, and with {@code PERMISSION_DENIED} if its token
+   *     does not permit it
    */
   KringleFuture<StoreWatch> watch(String key, Consumer<StoreChange> listener);
 
   /**
    * Watches all keys with a prefix, like {@link #watch(String, Consumer)}. Changes to different
-   * keys arrive in no particular order. A node can have up to 64 prefix watches.
+   * keys arrive in no particular order.
    *
    * @param prefix the key prefix; empty for all keys except those below {@link Names#INTERNAL}
    */

@@ -23,7 +23,10 @@ public enum HeapShares {
   /** The values of running transactions. The minimum fits the largest transaction. */
   TRANSACTIONS(7, 17),
   /** Changes that wait for the listeners of watches. */
-  WATCHES(3),
+  WATCHES(2),
+
+  /** Changes that shared watches collect while their listeners are busy. */
+  WATCH_BACKLOGS(1),
   /** The topics in which the node takes part, without their messages, and its clients' filters. */
   TOPICS(8),
   /** The bookkeeping of the consumer groups that the node leads. */

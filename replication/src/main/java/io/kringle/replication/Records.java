@@ -100,10 +100,9 @@ public interface Records {
    * Watches a key or a prefix: delivers the current state, then the changes, despite leader
    * changes, splits and lost messages. The latest state of a key is always delivered; intermediate
    * states may be skipped. Only committed versions are delivered, once each and in ascending order.
-   * A watch waits while its leader holds 4 096 key polls or 256 prefix polls for the arc.
+   * A watch waits while its leader holds 4 096 key polls or 1 024 prefix polls for the arc.
    *
-   * @return the watch; {@code OVERLOADED} if this node has 1 024 watches, or 64 on prefixes; or
-   *     {@code INVALID}
+   * @return the watch; {@code OVERLOADED} if this node has too many; or {@code INVALID}
    */
   Result<Watch> watch(WatchTarget what, WatchListener listener);
 

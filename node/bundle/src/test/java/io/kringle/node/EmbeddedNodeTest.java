@@ -138,7 +138,7 @@ final class EmbeddedNodeTest {
   void aClosedNearCacheReleasesItsWatchAndReadsFromTheRing() {
     try (Kringle node = Kringle.builder().startAndWait()) {
       KringleMap<Integer> map = node.store().map("numbers", Integer.class);
-      // More than the 64 prefix watches that a node allows.
+      // More than the 64 near caches that a node allows.
       for (int i = 0; i < 70; i++) {
         KringleMap.Cached<Integer> cached = map.nearCache(NearCacheOptions.DEFAULT);
         cached.get("key").await();

@@ -74,13 +74,14 @@ final class WatchStream {
             },
             stream::changed,
             stream::failed);
-    Runnable release = stream.takeSlot(request, prefix);
+    StreamSlots.Slot slot = request.context().slots().take(request.caller(), GAUGE);
+    slot.onShutdown(() -> stream.end(EndedJson.NODE_STOPS));
     byte[] first = startsOver ? marker(GatewayStore.START, "reset") : new byte[0];
     return watch
         .open(lastId.orElse(GatewayStore.START))
         .whenComplete((opened, failure) -> {
           if (failure != null) {
-            release.run();
+            slot.release();
           }
         })
         .thenApply(opened ->
@@ -89,28 +90,10 @@ final class WatchStream {
                 first,
                 stream.events,
                 () -> {
-                  release.run();
+                  slot.release();
                   watch.close();
                   stream.end(EndedJson.CLOSED);
                 }));
-  }
-
-  /** Returns what frees the stream's share of the limits; call it once. */
-  private Runnable takeSlot(Request request, Optional<String> prefix) {
-    WatchedPrefixes prefixes =
-        request.context().frontend().shared(WatchedPrefixes.class, WatchedPrefixes::new);
-    StreamSlots.Slot slot = request.context().slots().take(request.caller(), GAUGE);
-    try {
-      prefix.ifPresent(text -> prefixes.add(request.caller(), text));
-    } catch (ProblemException full) {
-      slot.release();
-      throw full;
-    }
-    slot.onShutdown(() -> end(EndedJson.NODE_STOPS));
-    return () -> {
-      slot.release();
-      prefix.ifPresent(text -> prefixes.remove(request.caller(), text));
-    };
   }
 
   /** The result completes when the client is ready for the next changes. */

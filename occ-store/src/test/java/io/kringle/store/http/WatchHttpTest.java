@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -134,23 +133,23 @@ final class WatchHttpTest {
   }
 
   @Test
-  void httpClientsLeavePrefixWatchesToTheApplication() throws IOException, InterruptedException {
-    List<InputStream> open = new ArrayList<>();
+  void watchesHundredsOfPrefixes() throws IOException, InterruptedException {
+    List<BufferedReader> open = new ArrayList<>();
     try (Kringle own = Kringle.builder().http("127.0.0.1:0").startAndWait()) {
-      URI uri = URI.create("http://" + own.httpEndpoint().orElseThrow() + "/v1/watch?prefix=p");
-      HttpResponse<InputStream> response;
-      do {
-        response = CLIENT.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofInputStream());
-        open.add(response.body());
-      } while (response.statusCode() == 200);
+      for (int i = 0; i < 150; i++) {
+        URI uri =
+            URI.create(
+                "http://" + own.httpEndpoint().orElseThrow() + "/v1/watch?prefix=p" + i + ":");
+        InputStream body =
+            CLIENT.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofInputStream()).body();
+        open.add(new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8)));
+        assertThat(next(open.getLast())).isEqualTo("event: current|data: {}|");
+      }
+      join(own.store().put("p149:a", "v"));
 
-      assertThat(response.statusCode()).isEqualTo(503);
-      assertThat(
-              join(
-                  own.store().watch("p", true, changes -> CompletableFuture.completedFuture(null))))
-          .isNotNull();
+      assertThat(next(open.getLast())).startsWith("event: put|data: {\"key\":\"p149:a\"");
     } finally {
-      for (InputStream stream : open) {
+      for (BufferedReader stream : open) {
         stream.close();
       }
     }

@@ -20,8 +20,8 @@ import java.util.Optional;
  * poll; see ADR 48.
  */
 public sealed interface HintMessage extends ClientMessage {
-  /** The maximum number of prefixes in a request: one for each watch of a client. */
-  int MAX_PREFIXES = 1_024;
+  /** The maximum number of prefixes in a request: more than a client's polling watches. */
+  int MAX_PREFIXES = 2_048;
 
   /** The maximum number of hints in a push. */
   int MAX_PUSHED = 1_024;

@@ -38,6 +38,15 @@ final class Hubs {
     return directory(prefix).filter(each -> of(each).equals(hub));
   }
 
+  /** Returns the length of the directory that has a key or prefix as one of its entries. */
+  static int parentLength(String text) {
+    int length = Math.max(0, text.length() - 1);
+    while (length > 0 && SEPARATORS.indexOf(text.charAt(length - 1)) < 0) {
+      length--;
+    }
+    return length;
+  }
+
   static Cell of(String directory) {
     return Cell.of(Id.ofKey(directory), Cell.HUB_DEPTH);
   }

@@ -24,6 +24,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -56,9 +57,6 @@ final class OpenWatch implements Watch {
   /** Longer than the tree needs to replace a node, or all watchers would poll all leaders then. */
   private static final Duration MAX_UNREPORTED = Duration.ofSeconds(15);
 
-  /** The assumed heap around one change. */
-  private static final int CHANGE_BYTES = 128;
-
   private final RequestContext node;
   private final SharedPolls polls;
   private final long openedAt;
@@ -87,6 +85,12 @@ final class OpenWatch implements Watch {
 
   /** Waits for the result of a client's first poll. */
   private Optional<Consumer<Result<Watch>>> admission = Optional.empty();
+
+  /** Takes the changes in place of the listener. */
+  private Optional<Consumer<List<WatchMessage.Change>>> diversion = Optional.empty();
+
+  /** Whether it rests for good once it is current. */
+  private boolean isOneShot;
 
   private boolean awaitsReport;
   private boolean isAdmitted;
@@ -124,6 +128,25 @@ final class OpenWatch implements Watch {
 
   private Optional<WatchPosition> resumedFrom() {
     return what.position().filter(position -> !position.isStart());
+  }
+
+  /** Passes all changes to an action as they arrive; the listener gets only the other events. */
+  void divert(Consumer<List<WatchMessage.Change>> action) {
+    diversion = Optional.of(action);
+  }
+
+  /**
+   * Like {@link #begin}, but polls only until the watch is current. Thousands may resume at once,
+   * so none of them makes a leader scan its arc to get there. After a reset it may: the first state
+   * of a large prefix could otherwise be outdated each time that it is complete.
+   */
+  void beginOneShot(HintTree tree) {
+    isOneShot = true;
+    begin(tree);
+  }
+
+  NavigableMap<Id, Long> indexes() {
+    return ranges.indexes();
   }
 
   /**
@@ -305,7 +328,8 @@ final class OpenWatch implements Watch {
       }
       Sent sent = new Sent(node.world.now(), node.world.clock(), range.isConfirmed());
       range.isPolling = true;
-      WatchMessage.WatchRequest request = range.request(what, sent.validUntil());
+      WatchMessage.WatchRequest request =
+          range.request(what, sent.validUntil(), isOneShot && isAsResumed(range));
       polls.send(
           request,
           sent,
@@ -314,6 +338,13 @@ final class OpenWatch implements Watch {
               () -> isClosed,
               (shared, result) -> onReply(range, shared, reserved, ended, result)));
     }
+  }
+
+  private boolean isAsResumed(WatchRange range) {
+    return resumedFrom()
+        .map(position -> position.indexes().floorEntry(range.from()))
+        .filter(resumed -> resumed.getValue() == range.index())
+        .isPresent();
   }
 
   private void onReply(
@@ -350,7 +381,9 @@ final class OpenWatch implements Watch {
 
   /** A long poll delivers the changes of a busy range sooner than hints do. */
   private void proceed(WatchRange range, Sent sent, WatchReply reply) {
-    if (!reply.all() || (sent.isHeld() && range.isBusy()) || range.isHinted()) {
+    if (isOneShot && reply.all()) {
+      range.isPolling = false;
+    } else if (!reply.all() || (sent.isHeld() && range.isBusy()) || range.isHinted()) {
       poll(range);
     } else if (range.isReportedSince(node.world.clock() - MAX_UNREPORTED.toNanos())) {
       range.isPolling = false;
@@ -380,7 +413,7 @@ final class OpenWatch implements Watch {
   private static long size(WatchReply reply) {
     long bytes = 0;
     for (WatchMessage.Change change : reply.changes()) {
-      bytes += CHANGE_BYTES + change.key().length() + change.valueBytes();
+      bytes += change.heapBytes();
     }
     return bytes;
   }
@@ -403,13 +436,18 @@ final class OpenWatch implements Watch {
       last = Optional.empty();
       events.add(new WatchEvent.Reset(range.arc()));
     }
-    reply.changes().forEach(change -> event(change).ifPresent(events::add));
+    diversion.ifPresentOrElse(
+        action -> action.accept(reply.changes()),
+        () -> reply.changes().forEach(change -> event(change).ifPresent(events::add)));
+    if (isClosed) {
+      return;
+    }
     if (!isCurrent && ranges.unconfirmed().isEmpty()) {
       isCurrent = true;
       events.add(new WatchEvent.Current());
     }
     if (what.position().isPresent() && !events.isEmpty()) {
-      events.add(new WatchEvent.Reached(ranges.position()));
+      events.add(new WatchEvent.Reached(WatchRanges.position(indexes())));
     }
     Optional<OptionalLong> asOf = Optional.empty();
     if (reply.reset()) {
@@ -426,7 +464,7 @@ final class OpenWatch implements Watch {
 
   private Optional<WatchEvent> event(WatchMessage.Change change) {
     if (what.isPrefix()) {
-      return Optional.of(changed(change, change.version()));
+      return Optional.of(change.asEvent(change.version()));
     }
     Optional<WatchMessage.Change> before = last;
     boolean isFirst = before.isEmpty();
@@ -441,13 +479,13 @@ final class OpenWatch implements Watch {
     last =
         Optional.of(
             new WatchMessage.Change(
-                change.key(), version, change.present(), Optional.empty(), Optional.empty()));
-    return Optional.of(changed(change, version));
-  }
-
-  private static WatchEvent changed(WatchMessage.Change change, long version) {
-    return new WatchEvent.Changed(
-        change.key(), version, change.present(), change.value(), change.contentType());
+                change.key(),
+                version,
+                change.present(),
+                Optional.empty(),
+                Optional.empty(),
+                change.index()));
+    return Optional.of(change.asEvent(version));
   }
 
   /** Delivers the waiting batches, one at a time. */

@@ -42,7 +42,7 @@ import java.util.function.BiPredicate;
  * are at most {@value #MAX_KEYS}.
  */
 final class RecordChanges {
-  private static final int MAX_KEYS = 1_024;
+  static final int MAX_KEYS = 1_024;
   private static final int LOOK_BACK = 512;
   private static final int LOOK_BACK_BYTES = 4 << 20;
   private static final int CHUNK_BYTES = 256 * 1024;
@@ -103,7 +103,7 @@ final class RecordChanges {
     } else if (after == 0) {
       new KeyWalk(replica, arc, MAX_KEYS, request.values(), (key, state) -> true)
           .dryRun(reader, request.text(), request.fromKey());
-    } else {
+    } else if (!request.prefersReset()) {
       RecordRows.scan(replica.node.codec, reader::scan, arc, Optional.empty(), CHUNK_BYTES);
     }
   }
@@ -151,6 +151,10 @@ final class RecordChanges {
    * Whether the answer to a request is one chunk of a {@link CatchUpScan}, unless it is a reset.
    */
   boolean needsScan(WatchRequest request) {
+    return isBeyondCache(request) && !request.prefersReset();
+  }
+
+  private boolean isBeyondCache(WatchRequest request) {
     return !request.exact()
         && request.after() > 0
         && (request.target() != 0 || request.after() < since);
@@ -165,7 +169,7 @@ final class RecordChanges {
     // An index from the future stems from a log that a forced recovery has discarded.
     boolean isLost =
         after > replica.applied() || precedesRecovery(after) || precedesRecovery(request.target());
-    if (mayMiss || isUnplaced || isLost) {
+    if (mayMiss || isUnplaced || isLost || (request.prefersReset() && isBeyondCache(request))) {
       return Optional.of(reply(arc, 0, false, true, List.of()));
     }
     if (after == WatchRequest.FROM_NOW) {
@@ -292,6 +296,7 @@ final class RecordChanges {
         reported.map(Intent::version).orElse(state.version()),
         state.value().isPresent(),
         state.value().filter(value -> request.values()),
-        state.contentType().filter(type -> request.values()));
+        state.contentType().filter(type -> request.values()),
+        state.changed());
   }
 }

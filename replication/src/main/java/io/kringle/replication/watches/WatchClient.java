@@ -10,6 +10,7 @@ import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.requests.OperationClient;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -26,8 +26,13 @@ import java.util.stream.Stream;
  * Hubs hub} of each active directory.
  */
 public final class WatchClient {
-  public static final int MAX_WATCHES = 1_024;
-  public static final int MAX_PREFIXES = 64;
+  /** The limits of the watches that poll for themselves. Further ones share their polls. */
+  static final int MAX_POLLING = 1_024;
+
+  static final int MAX_PREFIXES = 64;
+
+  /** This fraction of both limits is kept for the watches that cannot share. */
+  static final int RESERVE_DIVISOR = 8;
 
   /** The watches of further directories use the tree. */
   private static final int MAX_HUBS = 8;
@@ -39,7 +44,16 @@ public final class WatchClient {
   private final SharedPolls polls;
   private final HintTree tree;
   private final WatchMemory memory;
+  private final SharedWatches shared;
+
+  /** The watches that need hints: those that poll for themselves, and those of the covers. */
   private final Set<OpenWatch> open = new LinkedHashSet<>();
+
+  private final Set<OpenWatch> polling = new LinkedHashSet<>();
+
+  /** The number of polling watches of each prefix. */
+  private final Map<String, Integer> prefixes = new HashMap<>();
+
   private final Feed fromTree;
   private final Map<String, Feed> fromHubs = new LinkedHashMap<>();
 
@@ -47,30 +61,69 @@ public final class WatchClient {
     this.client = client;
     this.polls = new SharedPolls(client);
     this.tree = tree;
-    this.memory = new WatchMemory(HeapShares.WATCHES.of(client.node.world.maxHeapBytes()));
+    long heap = client.node.world.maxHeapBytes();
+    this.memory = new WatchMemory(HeapShares.WATCHES.of(heap), this::count);
+    this.shared =
+        new SharedWatches(
+            client.node.world,
+            memory,
+            new WatchBacklogs(HeapShares.WATCH_BACKLOGS.of(heap)),
+            this::follow,
+            this::read);
     this.fromTree = new Feed(Optional.empty());
     tree.onHints(hints -> List.copyOf(open).forEach(watch -> watch.onHints(hints)));
   }
 
+  private int count() {
+    return polling.size() + shared.size();
+  }
+
   public Result<Watch> open(WatchTarget what, WatchListener listener) {
-    Set<String> prefixes =
-        open.stream()
-            .map(OpenWatch::target)
-            .filter(WatchTarget::isPrefix)
-            .map(WatchTarget::text)
-            .collect(Collectors.toSet());
-    boolean isNewPrefix = what.isPrefix() && !prefixes.contains(what.text());
-    if (open.size() >= MAX_WATCHES || (isNewPrefix && prefixes.size() >= MAX_PREFIXES)) {
+    if (SharedWatches.admits(what)
+        && !canPoll(
+            what,
+            MAX_POLLING - MAX_POLLING / RESERVE_DIVISOR,
+            MAX_PREFIXES - MAX_PREFIXES / RESERVE_DIVISOR)) {
+      return shared.open(what, listener);
+    }
+    if (!canPoll(what, MAX_POLLING, MAX_PREFIXES)) {
       return Result.failed(
           Failure.Kind.OVERLOADED,
-          "too many watches on this node: %d are open, on %d different key prefixes"
-              .formatted(open.size(), prefixes.size()));
+          "too many watches on this node: %d poll for themselves, on %d different key prefixes"
+              .formatted(polling.size(), prefixes.size()));
     }
+    OpenWatch watch = follow(what, listener);
+    polling.add(watch);
+    if (what.isPrefix()) {
+      prefixes.merge(what.text(), 1, Integer::sum);
+    }
+    return Result.ok(watch);
+  }
+
+  private boolean canPoll(WatchTarget what, int maxWatches, int maxPrefixes) {
+    boolean isNewPrefix = what.isPrefix() && !prefixes.containsKey(what.text());
+    return polling.size() < maxWatches && !(isNewPrefix && prefixes.size() >= maxPrefixes);
+  }
+
+  private OpenWatch follow(WatchTarget what, WatchListener listener) {
     OpenWatch watch =
-        new OpenWatch(client, polls, memory, what, listener, this::admitted, open::remove);
+        new OpenWatch(client, polls, memory, what, listener, this::admitted, this::closed);
     open.add(watch);
     watch.begin(tree);
-    return Result.ok(watch);
+    return watch;
+  }
+
+  private OpenWatch read(WatchTarget what, WatchListener listener) {
+    OpenWatch watch = new OpenWatch(client, polls, memory, what, listener, _ -> {}, _ -> {});
+    watch.beginOneShot(tree);
+    return watch;
+  }
+
+  private void closed(OpenWatch watch) {
+    open.remove(watch);
+    if (polling.remove(watch) && watch.target().isPrefix()) {
+      prefixes.computeIfPresent(watch.target().text(), (_, count) -> count == 1 ? null : count - 1);
+    }
   }
 
   /** A watch of one key polls cheaply, so it waits for the next round instead of causing one. */

@@ -1,6 +1,7 @@
 package io.kringle.replication.watches;
 
 import io.kringle.common.FairShare;
+import io.kringle.common.PrefixIndex;
 import io.kringle.common.Timer;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.arcs.leader.ArcLeader;
@@ -40,7 +41,7 @@ public final class WatchHub {
   public static final Duration HOLD = OperationClient.MAX_HOLD;
 
   private static final int MAX_KEYS = 4_096;
-  private static final int MAX_PREFIXES = 256;
+  private static final int MAX_PREFIXES = 1_024;
   private static final int MAX_SCANS = 16;
   private static final int OLD_ENTRIES = 256;
 
@@ -55,7 +56,7 @@ public final class WatchHub {
   /** Ordered by deadline. */
   private final Set<Held> held = new LinkedHashSet<>();
 
-  private final Set<Held> prefixes = new LinkedHashSet<>();
+  private final PrefixIndex<Held> prefixes = new PrefixIndex<>();
   private final Map<String, Set<Held>> keys = new HashMap<>();
 
   /** Created by the first request of each kind: whether it is for invalidations. */
@@ -186,7 +187,7 @@ public final class WatchHub {
     if (request.exact()) {
       keys.computeIfAbsent(request.text(), key -> new LinkedHashSet<>()).add(waiting);
     } else {
-      prefixes.add(waiting);
+      prefixes.add(request.text(), waiting);
     }
     if (timer.equals(Timer.NONE)) {
       timer = replica.node.world.after(HOLD, this::onTimeout);
@@ -207,7 +208,7 @@ public final class WatchHub {
       Set<Held> concerned = new LinkedHashSet<>();
       for (DecodedRow record : touched) {
         concerned.addAll(keys.getOrDefault(record.key(), Collections.emptySet()));
-        prefixes.stream()
+        prefixes.matching(record.key()).stream()
             .filter(
                 each -> !StorageKeys.isReserved(record.key()) && each.request.matches(record.key()))
             .forEach(concerned::add);
@@ -245,7 +246,7 @@ public final class WatchHub {
   private void drop(Held waiting) {
     held.remove(waiting);
     shareOf(waiting.request).release(waiting.sender, 0);
-    prefixes.remove(waiting);
+    prefixes.remove(waiting.request.text(), waiting);
     keys.computeIfPresent(
         waiting.request.text(),
         (key, others) -> others.remove(waiting) && others.isEmpty() ? null : others);

@@ -1,7 +1,9 @@
 package io.kringle.replication.watches;
 
+import io.kringle.replication.Watch;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.IntSupplier;
 
 /**
  * Bounds the bytes of the changes that wait for the listeners of all watches of a node. A watch
@@ -13,16 +15,21 @@ final class WatchMemory {
   /** An idle watch always takes such a reply, so slow listeners cannot stop ordinary watches. */
   private static final int SMALL_BYTES = 16 << 10;
 
+  /** With many watches, a small reply is smaller, so that one for each stays within this. */
+  private static final int ALL_SMALL_BYTES = 16 << 20;
+
   /** Watches may read ahead of their listeners within this fraction of the limit. */
   private static final int READ_AHEAD_DIVISOR = 4;
 
-  private record Waiter(OpenWatch watch, long bytes, Runnable reserved) {}
+  private record Waiter(Watch watch, long bytes, Runnable reserved) {}
 
   private final long limit;
+  private final IntSupplier watches;
   private final Deque<Waiter> waiters = new ArrayDeque<>();
   private long total;
 
-  WatchMemory(long limit) {
+  WatchMemory(long limit, IntSupplier watches) {
+    this.watches = watches;
     this.limit = limit;
   }
 
@@ -33,7 +40,8 @@ final class WatchMemory {
 
   /** Returns whether an idle watch may take a reply in place of its reservation, if it has one. */
   boolean fits(long bytes, long reserved) {
-    return bytes <= Math.max(SMALL_BYTES, reserved)
+    int small = Math.min(SMALL_BYTES, ALL_SMALL_BYTES / Math.max(1, watches.getAsInt()));
+    return bytes <= Math.max(small, reserved)
         || ((reserved > 0 || waiters.isEmpty()) && hasRoom(bytes, total - reserved));
   }
 
@@ -46,7 +54,7 @@ final class WatchMemory {
   }
 
   /** Takes the bytes after those of all earlier waiters, and then runs the callback. */
-  void reserve(OpenWatch watch, long bytes, Runnable reserved) {
+  void reserve(Watch watch, long bytes, Runnable reserved) {
     waiters.add(new Waiter(watch, bytes, reserved));
     release(0);
   }
@@ -61,7 +69,7 @@ final class WatchMemory {
   }
 
   /** Withdraws the reservations that a watch still waits for. */
-  void withdraw(OpenWatch watch) {
+  void withdraw(Watch watch) {
     waiters.removeIf(waiter -> waiter.watch().equals(watch));
   }
 }

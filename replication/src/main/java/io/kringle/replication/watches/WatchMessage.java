@@ -3,9 +3,11 @@ package io.kringle.replication.watches;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.replication.KeyScan;
+import io.kringle.replication.WatchEvent;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.replication.records.RecordPermissions;
+import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -28,6 +30,7 @@ public sealed interface WatchMessage extends ClientMessage {
    * @param lagMillis if positive, the watcher has all changes that are older than this when the
    *     request is answered, even those after the index {@code after}. With {@link #FROM_NOW}, it
    *     needs the later ones, or else a reset.
+   * @param prefersReset whether a reset is to replace a scan of the arc
    */
   record WatchRequest(
       Id at,
@@ -39,7 +42,8 @@ public sealed interface WatchMessage extends ClientMessage {
       long target,
       boolean hold,
       String fromKey,
-      long lagMillis)
+      long lagMillis,
+      @Added boolean prefersReset)
       implements WatchMessage {
     public WatchRequest {
       FieldRanges.require(FieldRanges.validatePrefix(text));
@@ -47,6 +51,21 @@ public sealed interface WatchMessage extends ClientMessage {
       Ranges.atLeast("an index", FROM_NOW, after);
       Ranges.notNegative("an index", target);
       Ranges.millis("lagMillis", lagMillis);
+    }
+
+    /** Creates a request that accepts a scan. */
+    public WatchRequest(
+        Id at,
+        Id to,
+        String text,
+        boolean exact,
+        boolean values,
+        long after,
+        long target,
+        boolean hold,
+        String fromKey,
+        long lagMillis) {
+      this(at, to, text, exact, values, after, target, hold, fromKey, lagMillis, false);
     }
 
     /** The value of {@code after} that requests only future changes. */
@@ -66,12 +85,14 @@ public sealed interface WatchMessage extends ClientMessage {
 
     /** Returns a copy that asks for the changes after another log index. */
     public WatchRequest startingAfter(long index) {
-      return new WatchRequest(at, to, text, exact, values, index, target, hold, fromKey, lagMillis);
+      return new WatchRequest(
+          at, to, text, exact, values, index, target, hold, fromKey, lagMillis, prefersReset);
     }
 
     /** Returns a copy that equals the polls of other watchers who have come equally far. */
     WatchRequest withoutLag() {
-      return new WatchRequest(at, to, text, exact, values, after, target, hold, fromKey, 0);
+      return new WatchRequest(
+          at, to, text, exact, values, after, target, hold, fromKey, 0, prefersReset);
     }
 
     /** Whether the watcher only needs to know which versions may be outdated. */
@@ -116,17 +137,32 @@ public sealed interface WatchMessage extends ClientMessage {
     }
   }
 
-  /** A changed record; value and content type are also empty if they were not requested. */
+  /**
+   * A changed record; value and content type are also empty if they were not requested.
+   *
+   * @param index the log index of the change; 0 if unknown
+   */
   record Change(
       String key,
       long version,
       boolean present,
       Optional<Bytes> value,
-      Optional<String> contentType)
+      Optional<String> contentType,
+      @Added long index)
       implements Message {
     public Change {
       Ranges.notNegative("a version", version);
+      Ranges.notNegative("an index", index);
       MediaType.check(contentType);
+    }
+
+    /** Estimates the heap that it takes while it waits for a listener. */
+    long heapBytes() {
+      return 128L + key.length() + valueBytes();
+    }
+
+    WatchEvent asEvent(long reportedVersion) {
+      return new WatchEvent.Changed(key, reportedVersion, present, value, contentType);
     }
 
     int valueBytes() {

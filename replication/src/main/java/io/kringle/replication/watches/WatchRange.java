@@ -71,7 +71,7 @@ final class WatchRange {
   }
 
   /** Returns the next poll, whose response must arrive by a {@link World#clock} to be valid. */
-  WatchMessage.WatchRequest request(WatchTarget what, long validUntil) {
+  WatchMessage.WatchRequest request(WatchTarget what, long validUntil, boolean prefersReset) {
     hinted = WatchMessage.WatchRequest.FROM_NOW;
     long lagMillis = TimeUnit.NANOSECONDS.toMillis(TimedReport.stretched(validUntil - completeAt));
     return new WatchMessage.WatchRequest(
@@ -84,7 +84,8 @@ final class WatchRange {
         target,
         confirmed,
         doneKey,
-        confirmed ? Math.max(0, Math.min(lagMillis + 1, Ranges.MAX_MILLIS)) : 0);
+        confirmed ? Math.max(0, Math.min(lagMillis + 1, Ranges.MAX_MILLIS)) : 0,
+        prefersReset);
   }
 
   /** Advances by a reply; returns the rest of the range beyond the leader's arc, if any. */

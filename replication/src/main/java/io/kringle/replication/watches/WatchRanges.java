@@ -53,19 +53,26 @@ final class WatchRanges {
   }
 
   /** The first state has no deletions, so a watch cannot be resumed within it. */
-  WatchPosition position() {
+  static WatchPosition position(NavigableMap<Id, Long> reached) {
     NavigableMap<Id, Long> indexes = new TreeMap<>();
     long previous = 0;
-    for (WatchRange range : ranges.values()) {
-      if (range.index() != previous) {
-        indexes.put(range.from(), range.index());
+    for (Map.Entry<Id, Long> range : reached.entrySet()) {
+      if (range.getValue() != previous) {
+        indexes.put(range.getKey(), range.getValue());
       }
-      previous = range.index();
+      previous = range.getValue();
       if (previous <= 0 || indexes.size() > WatchPosition.MAX_RANGES) {
         return WatchPosition.START;
       }
     }
     return new WatchPosition(indexes);
+  }
+
+  /** Returns the log index that each range has reached, by its first id. */
+  NavigableMap<Id, Long> indexes() {
+    NavigableMap<Id, Long> indexes = new TreeMap<>();
+    ranges.forEach((from, range) -> indexes.put(from, range.index()));
+    return indexes;
   }
 
   /** Adds a range, or notes whether it has caught up. */

@@ -33,7 +33,7 @@ final class CatchUpScanTest {
   private static WatchReply upTo(Id end, String... keys) {
     List<Change> changes =
         Stream.of(keys)
-            .map(key -> new Change(key, 1, false, Optional.empty(), Optional.empty()))
+            .map(key -> new Change(key, 1, false, Optional.empty(), Optional.empty(), 0))
             .toList();
     return new WatchReply(end, Id.ZERO, TARGET, false, false, changes, Optional.empty());
   }

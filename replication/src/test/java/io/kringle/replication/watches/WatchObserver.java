@@ -46,6 +46,15 @@ public final class WatchObserver implements WatchListener {
         .orElseThrow();
   }
 
+  /** Opens idle watches until the node's further prefix watches have to share their polls. */
+  static void takeAllPolls(Cluster.Node node) {
+    for (int i = 0;
+        i < WatchClient.MAX_PREFIXES - WatchClient.MAX_PREFIXES / WatchClient.RESERVE_DIVISOR;
+        i++) {
+      new WatchObserver(node, WatchTarget.prefix("~idle" + i));
+    }
+  }
+
   void beSlow() {
     slow = true;
   }

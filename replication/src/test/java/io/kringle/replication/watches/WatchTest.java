@@ -274,7 +274,7 @@ final class WatchTest {
   void thePollsOfClosedWatchesAreNotRetried() {
     grow(3);
     long idle = messagesDuring(Duration.ofSeconds(3));
-    // Enough watches that the leaders, which hold 256 polls per arc, refuse the rest.
+    // Enough watches that the leaders, which hold 1 024 polls per arc, refuse the rest.
     for (int round = 0; round < 10; round++) {
       List<WatchObserver> observers = new ArrayList<>();
       for (int i = 0; i < WatchClient.MAX_PREFIXES; i++) {
@@ -295,26 +295,23 @@ final class WatchTest {
   }
 
   @Test
-  void tooManyWatchesAreRefusedUntilOthersAreClosed() {
+  void tooManyInvalidationWatchesAreRefusedUntilOthersAreClosed() {
     grow(1);
     Records records = cluster.node(0).replication.records();
     WatchListener deaf = (events, taken) -> taken.run();
+    WatchTarget further = WatchTarget.prefix("q").withoutValues();
     List<Watch> open = new ArrayList<>();
-    for (int i = 0; i < WatchClient.MAX_WATCHES; i++) {
-      WatchTarget what =
-          i < WatchClient.MAX_PREFIXES ? WatchTarget.prefix("p" + i) : WatchTarget.key("k" + i);
+    for (int i = 0; i < WatchClient.MAX_PREFIXES; i++) {
+      WatchTarget what = WatchTarget.prefix("p" + i).withoutValues();
       open.add(records.watch(what, deaf).fold(watch -> watch, failure -> null));
-      if (i == WatchClient.MAX_PREFIXES) {
-        assertThat(kind(records.watch(WatchTarget.prefix("q"), deaf)))
-            .isEqualTo(Failure.Kind.OVERLOADED);
-      }
     }
     assertThat(open).doesNotContainNull();
-    assertThat(kind(records.watch(WatchTarget.key("q"), deaf))).isEqualTo(Failure.Kind.OVERLOADED);
+    assertThat(kind(records.watch(further, deaf))).isEqualTo(Failure.Kind.OVERLOADED);
     open.get(0).close();
     open.get(0).close();
-    assertThat(records.watch(WatchTarget.prefix("q"), deaf).isOk()).isTrue();
-    assertThat(kind(records.watch(WatchTarget.key("q"), deaf))).isEqualTo(Failure.Kind.OVERLOADED);
+    assertThat(records.watch(further, deaf).isOk()).isTrue();
+    assertThat(kind(records.watch(WatchTarget.prefix("r").withoutValues(), deaf)))
+        .isEqualTo(Failure.Kind.OVERLOADED);
   }
 
   @Test
@@ -365,10 +362,10 @@ final class WatchTest {
     List<Cluster.Node> others = new ArrayList<>(cluster.live());
     others.remove(nodeOf(leader.replica.node.self()));
 
-    assertThat(heldOf(300, others.get(0), leader)).isEqualTo(128);
-    assertThat(heldOf(300, others.get(1), leader)).isEqualTo(64);
+    assertThat(heldOf(600, others.get(0), leader)).isEqualTo(512);
+    assertThat(heldOf(600, others.get(1), leader)).isEqualTo(256);
     cluster.run(WatchHub.HOLD);
-    assertThat(heldOf(300, others.get(1), leaderOf("k"))).isEqualTo(128);
+    assertThat(heldOf(600, others.get(1), leaderOf("k"))).isEqualTo(512);
   }
 
   /** Sends long polls for a prefix, and returns how many of them the leader holds. */

@@ -128,7 +128,12 @@ final class WatchUnderFaultsTest {
         String key = (i % 2 == 0 ? "a/" : "b") + i;
         observers.add(new WatchObserver(watcher(), WatchTarget.key(key)));
       }
+      WatchObserver.takeAllPolls(watcher());
       for (int i = 0; i < 12; i++) {
+        // These share their polls, and read their first state amid the faults.
+        observers.add(
+            new WatchObserver(
+                watcher(), WatchTarget.prefix(i % 2 == 0 ? "a/" + i % KEYS : "b" + i % KEYS)));
         misfortune();
         for (int j = 0; j < 10 + rarity; j++) {
           cluster.run(Duration.ofMillis(10 + random.nextInt(250)));

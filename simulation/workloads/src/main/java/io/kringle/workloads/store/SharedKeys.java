@@ -52,7 +52,8 @@ final class SharedKeys {
     }
     watcher =
         config.seed() % WATCHED_INTERVAL == 0
-            ? Optional.of(new StoreWatcher(context, prefix))
+            ? Optional.of(
+                new StoreWatcher(context, prefix, config.seed() % (2 * WATCHED_INTERVAL) == 0))
             : Optional.empty();
   }
 

@@ -15,12 +15,18 @@ import java.util.TreeMap;
  * the versions of each key ascend, and that the final state is correct.
  */
 final class StoreWatcher {
+  /** More prefixes than poll for themselves on a node. */
+  private static final int CROWD = 60;
+
   private final RingContext context;
+  private final boolean isCrowded;
   private final String prefix;
   private Optional<Application> home = Optional.empty();
   private Map<String, StoreChange.Entry> latest = new TreeMap<>();
 
-  StoreWatcher(RingContext context, String prefix) {
+  /** A crowded watch has to share its polls. */
+  StoreWatcher(RingContext context, String prefix, boolean isCrowded) {
+    this.isCrowded = isCrowded;
     this.context = context;
     this.prefix = prefix;
   }
@@ -31,6 +37,14 @@ final class StoreWatcher {
       Map<String, StoreChange.Entry> state = new TreeMap<>();
       home = Optional.of(node);
       latest = state;
+      for (int i = 0; isCrowded && i < CROWD; i++) {
+        context.follow(
+            node,
+            "an idle watch",
+            node.kringle().store().watchPrefix(prefix + "idle " + i, _ -> {}),
+            watch -> {},
+            failure -> {});
+      }
       context.follow(
           node,
           "a watch",
