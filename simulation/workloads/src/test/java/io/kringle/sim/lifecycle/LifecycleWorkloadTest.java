@@ -44,7 +44,8 @@ final class LifecycleWorkloadTest {
   @Test
   @Tag("integration")
   void aRollingUpdateLosesNoDataOfAnyFeature() {
-    RunResult result = workload.run(only(Procedure.UPDATE_WITH_EXTRA_NODE));
+    // The run is short, so not every seed lets each feature do some work.
+    RunResult result = workload.run(only(Procedure.UPDATE_WITH_EXTRA_NODE, 3));
 
     assertThat(result.violation()).isEmpty();
     assertThat(Workloads.DRIVERS)

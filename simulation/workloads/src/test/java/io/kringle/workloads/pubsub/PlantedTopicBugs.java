@@ -10,6 +10,7 @@ import io.kringle.pubsub.messages.TreeMessage.Offer;
 import io.kringle.pubsub.messages.TreeMessage.ParentHeartbeat;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.ledgers.LedgerMessage.ChangeHold;
+import io.kringle.replication.service.collections.CollectionMessage.CollectionRequest;
 import io.kringle.ring.Codec;
 import io.kringle.ring.ForwardingWorld;
 import io.kringle.ring.Id;
@@ -179,8 +180,17 @@ final class PlantedTopicBugs {
     return sending(() ->
         message ->
             message instanceof Hop hop
-                    && codec.decode(hop.body().array()) instanceof MemberReport report
-                ? withBody(codec, hop, allDone(report))
+                    && codec.decode(hop.body().array()) instanceof CollectionRequest request
+                    && codec.decode(request.request().array()) instanceof MemberReport report
+                ? withBody(
+                    codec,
+                    hop,
+                    new CollectionRequest(
+                        request.collection(),
+                        Bytes.of(codec.encode(allDone(report))),
+                        request.held(),
+                        request.id(),
+                        request.token()))
                 : message);
   }
 

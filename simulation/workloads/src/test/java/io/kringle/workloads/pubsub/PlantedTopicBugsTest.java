@@ -5,6 +5,7 @@ import io.kringle.node.Schemas;
 import io.kringle.ring.Codec;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.workloads.ForgetfulMerge;
 import io.kringle.workloads.ForgetfulMerge.Forgotten;
 import io.kringle.workloads.SeedSearch;
@@ -67,7 +68,12 @@ class PlantedTopicBugsTest {
   }
 
   private static RunResult run(long seed, Planted bug, WorldFilter filter) {
-    return TopicsDriver.WORKLOAD.run(SeedSearch.hectic(seed, bug.faults, 5, 12).with(filter));
+    // Only a client has its messages filtered by another node.
+    int clients = bug == Planted.MATCH_FILTERED_OUT ? 2 : 0;
+    return TopicsDriver.WORKLOAD.run(
+        SeedSearch.hectic(seed, bug.faults, 5, 12)
+            .with(WorkloadOption.CLIENT_NODES, clients)
+            .with(filter));
   }
 
   @ParameterizedTest
