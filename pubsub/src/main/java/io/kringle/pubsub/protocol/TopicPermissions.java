@@ -76,6 +76,7 @@ public final class TopicPermissions {
         .allowFromClients(
             LedgerMessage.AddAll.class,
             all -> Requirement.each(all.adds(), TopicPermissions::publish))
+        .allowFromClients(LedgerMessage.AddNext.class, next -> publish(next.add()))
         .allowFromClients(LedgerMessage.AddChunk.class, add -> ledger(add.name(), PUBLISH))
         .allowFromClients(LedgerMessage.ReadChunk.class, read -> ledger(read.name(), READ, WORK))
         .allowFromClients(LedgerMessage.Retain.class, retain -> eitherLedger(retain.name(), ADMIN))

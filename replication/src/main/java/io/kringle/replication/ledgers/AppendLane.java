@@ -17,20 +17,26 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
  * Sends this node's appends to one ledger (an append-only log) in batches, in order. Items are sent
- * at the end of their turn, but only one request is in flight: any request may be lost, rejected or
- * misdirected, and a second one would then overtake it.
+ * at the end of their turn. Any request may be lost, rejected or misdirected, so one that follows
+ * an unanswered request names it, and the leader takes the two only in that order.
  *
  * <p>Each batch is one {@link ClientOperation}, which is retried as a whole; the leader skips the
  * items that it has already appended.
  */
 final class AppendLane {
-  /** Limits a batch, whose first item may exceed the bytes. The leader deduplicates 1 024 items. */
+  /** Limits the items in flight. The leader deduplicates 1 024. */
   private static final int MAX_ITEMS = 512;
 
+  /** More requests would make the batches of a busy lane smaller, and each item dearer. */
+  private static final int MAX_REQUESTS = Integer.getInteger("depth", 2);
+
+  /** Limits a batch, unless it has a single item. */
   private static final int MAX_BYTES = 256 * 1024;
 
   /**
@@ -44,7 +50,12 @@ final class AppendLane {
   private final long togetherNanos;
   private final Runnable emptied;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
-  private boolean isInFlight;
+  private final BooleanSupplier mayPipeline;
+
+  /** Oldest first. A batch stays until it and all before it have their results. */
+  private final Deque<Batch> inFlight = new ArrayDeque<>();
+
+  private int itemsInFlight;
   private boolean isTouched;
 
   private record Waiting(OpId op, NewItem item, long deadline, Consumer<Result<Reply>> done) {
@@ -59,8 +70,27 @@ final class AppendLane {
     }
   }
 
+  private static final class Batch {
+    final List<Waiting> items;
+    Optional<Result<Reply>> result = Optional.empty();
+
+    Batch(List<Waiting> items) {
+      this.items = items;
+    }
+
+    OpId last() {
+      return items.getLast().op();
+    }
+  }
+
   /** {@code emptied} runs when the lane becomes idle, after which it is not used again. */
-  AppendLane(OperationClient client, LedgerName ledger, Duration timeout, Runnable emptied) {
+  AppendLane(
+      OperationClient client,
+      LedgerName ledger,
+      Duration timeout,
+      BooleanSupplier mayPipeline,
+      Runnable emptied) {
+    this.mayPipeline = mayPipeline;
     this.client = client;
     this.ledger = ledger;
     this.togetherNanos = timeout.dividedBy(PARTS).toNanos();
@@ -85,11 +115,14 @@ final class AppendLane {
   }
 
   private void send() {
-    if (waiting.isEmpty() || isInFlight) {
+    if (waiting.isEmpty() || !(inFlight.isEmpty() || mayFollow())) {
       return;
     }
-    isInFlight = true;
     List<Waiting> items = next();
+    Optional<OpId> previous = Optional.ofNullable(inFlight.peekLast()).map(Batch::last);
+    Batch batch = new Batch(items);
+    inFlight.add(batch);
+    itemsInFlight += items.size();
     List<OpId> ops = items.stream().map(Waiting::op).toList();
     List<Bytes> payloads = items.stream().map(each -> each.item().payload()).toList();
     List<OutboxPosition.InBatch> positions = new ArrayList<>();
@@ -113,7 +146,23 @@ final class AppendLane {
         ledger.id(),
         add.chargedTo(token),
         items.get(0).deadline(),
-        result -> onReply(items, result));
+        () -> false,
+        request ->
+            previous.isEmpty() || batch.equals(inFlight.peek())
+                ? request
+                : new LedgerMessage.AddNext(previous.get(), (LedgerMessage.Add) request),
+        result -> onReply(batch, result));
+  }
+
+  /**
+   * The leader may know a named item from another request, which would say nothing about the rest
+   * of its batch. A lane that is behind waits, because full batches catch up sooner.
+   */
+  private boolean mayFollow() {
+    return inFlight.size() < MAX_REQUESTS
+        && itemsInFlight + waiting.size() <= MAX_ITEMS
+        && !inFlight.getLast().last().isNamed()
+        && mayPipeline.getAsBoolean();
   }
 
   private static List<Long> fingerprints(List<Waiting> items) {
@@ -142,8 +191,18 @@ final class AppendLane {
     return items;
   }
 
-  private void onReply(List<Waiting> items, Result<Reply> result) {
-    isInFlight = false;
+  private void onReply(Batch batch, Result<Reply> result) {
+    batch.result = Optional.of(result);
+    while (!inFlight.isEmpty() && inFlight.element().result.isPresent()) {
+      Batch oldest = inFlight.remove();
+      itemsInFlight -= oldest.items.size();
+      complete(oldest.items, oldest.result.orElseThrow());
+    }
+    send();
+    checkEmpty();
+  }
+
+  private static void complete(List<Waiting> items, Result<Reply> result) {
     if (result instanceof Result.Ok<Reply> ok
         && ok.value() instanceof DataReply.WriteAllReply all
         && all.each().size() == items.size()) {
@@ -153,12 +212,10 @@ final class AppendLane {
     } else {
       items.forEach(item -> item.done().accept(result));
     }
-    send();
-    checkEmpty();
   }
 
   private void checkEmpty() {
-    if (!isTouched && waiting.isEmpty() && !isInFlight) {
+    if (!isTouched && waiting.isEmpty() && inFlight.isEmpty()) {
       emptied.run();
     }
   }

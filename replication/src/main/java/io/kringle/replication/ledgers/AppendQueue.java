@@ -25,6 +25,9 @@ import java.util.function.Consumer;
 final class AppendQueue {
   private static final int CAPACITY = 65_536;
 
+  /** With more busy lanes, their requests are better {@linkplain AppendBundler bundled}. */
+  private static final int MAX_PIPELINED_LANES = 8;
+
   private final OperationClient client;
   private final AppendBundler bundler;
   private final Map<Key, AppendLane> lanes = new HashMap<>();
@@ -51,7 +54,10 @@ final class AppendQueue {
     Key key = new Key(ledger, timeout);
     AppendLane lane =
         lanes.computeIfAbsent(
-            key, none -> new AppendLane(client, ledger, timeout, () -> lanes.remove(key)));
+            key,
+            none ->
+                new AppendLane(
+                    client, ledger, timeout, this::mayPipeline, () -> lanes.remove(key)));
     boolean isFirst =
         lane.add(op, item, client.node.deadline(timeout), result -> end(done, result));
     if (isFirst) {
@@ -60,6 +66,10 @@ final class AppendQueue {
     if (isFirst && touched.size() == 1) {
       client.node.world.after(Duration.ZERO, this::endTurn);
     }
+  }
+
+  private boolean mayPipeline() {
+    return lanes.size() <= MAX_PIPELINED_LANES;
   }
 
   private void end(Consumer<Result<Reply>> done, Result<Reply> result) {

@@ -119,7 +119,8 @@ public final class LedgerLeader implements LeaderDuty {
             () -> evictDownTo(open.size() / 2));
   }
 
-  public void add(Add add, Consumer<Reply> done) {
+  /** Appends items, provided that the ledger has taken the {@code previous} one. */
+  public void add(Add add, Optional<OpId> previous, Consumer<Reply> done) {
     Id id = add.ledger();
     Reads rows =
         from -> {
@@ -130,7 +131,11 @@ public final class LedgerLeader implements LeaderDuty {
           }
         };
     leader.inOrder(
-        id, add.bytes(), rows, () -> leader.admit(id, () -> append(add, done), done), done);
+        id,
+        add.bytes(),
+        rows,
+        () -> leader.admit(id, () -> append(add, previous, done), done),
+        done);
   }
 
   void addChunk(LedgerMessage.AddChunk add, String token, Consumer<Reply> done) {
@@ -251,13 +256,19 @@ public final class LedgerLeader implements LeaderDuty {
   }
 
   /** Appends the new items in one entry; replies as {@link AppendReplies} does. */
-  private void append(Add add, Consumer<Reply> done) {
+  private void append(Add add, Optional<OpId> previous, Consumer<Reply> done) {
     Id id = add.ledger();
     int envelopes = (ENVELOPE + LedgerReceipts.ROW_BYTES) * (add.ops().size() - 1);
     Optional<OpenLedger> found =
         proposals.isTooLarge(add.bytes() + envelopes) ? Optional.empty() : find(id);
     if (found.isEmpty()) {
       done.accept(NotLeader.UNKNOWN);
+      return;
+    }
+    if (previous.isPresent()
+        && !proposals.isPending(operation(previous.get(), id))
+        && found.get().sequenceOf(previous.get()).isEmpty()) {
+      done.accept(new ClientMessage.Busy());
       return;
     }
     AppendReplies replies = new AppendReplies(add.ops().size(), done);

@@ -127,6 +127,19 @@ public sealed interface LedgerMessage extends ClientMessage {
     }
   }
 
+  /**
+   * An append that is sent while an earlier one to its ledger is unanswered. The leader replies
+   * {@link Busy} unless it has taken that one.
+   *
+   * @param previous the operation id of the earlier append's last item
+   */
+  record AddNext(OpId previous, Add add) implements LedgerMessage, Mutation, SentOnce {
+    @Override
+    public Optional<SlowLog.Subject> subject(Codec codec) {
+      return add.subject(codec);
+    }
+  }
+
   /** Carries appends to several ledgers, which succeed or fail separately. */
   record AddAll(List<Add> adds) implements LedgerMessage, SentOnce {
     public AddAll {
@@ -292,6 +305,7 @@ public sealed interface LedgerMessage extends ClientMessage {
         .add(342, Ledgers.Summary.class)
         .addCarried(345, AddAll.class)
         .addCarried(346, AddAllReply.class)
+        .addCarried(357, AddNext.class)
         .add(502, LedgerName.class)
         .addCarried(555, AddChunk.class)
         .addCarried(556, ChunkAdded.class)

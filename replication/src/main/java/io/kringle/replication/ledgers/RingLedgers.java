@@ -65,6 +65,9 @@ public final class RingLedgers implements Ledgers {
         (range, batch) -> LedgerMender.mend(server.node, range, batch));
     server.groups.subjects.addDuty(leader -> new LedgerLeader(leader, listeners, backlogs));
     server.on(LedgerMessage.Add.class, this::add);
+    server.on(
+        LedgerMessage.AddNext.class,
+        (next, reply) -> addAfter(next.add(), Optional.of(next.previous()), reply));
     server.on(LedgerMessage.AddAll.class, this::addAll);
     server.on(AddChunk.class, this::receiveChunk);
     server.onLeader(
@@ -81,9 +84,15 @@ public final class RingLedgers implements Ledgers {
   }
 
   private void add(LedgerMessage.Add add, Consumer<Reply> reply) {
+    addAfter(add, Optional.empty(), reply);
+  }
+
+  private void addAfter(LedgerMessage.Add add, Optional<OpId> previous, Consumer<Reply> reply) {
     client.node.callers.claim(add.token());
     LedgerMessage.Add charged = add.chargedTo(server.payer(add.token()));
-    server.leading(add.ledger(), LedgerLeader.class, reply).ifPresent(at -> at.add(charged, reply));
+    server
+        .leading(add.ledger(), LedgerLeader.class, reply)
+        .ifPresent(at -> at.add(charged, previous, reply));
   }
 
   private void addAll(LedgerMessage.AddAll all, Consumer<Reply> reply) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Sends one request to the leader for its key, and retries until a reply or the deadline. */
 public final class ClientOperation extends Deadline {
@@ -44,6 +45,9 @@ public final class ClientOperation extends Deadline {
 
   /** Whether the caller has lost interest. The operation then ends instead of retrying. */
   BooleanSupplier isAbandoned = () -> false;
+
+  /** Turns the request into the message of one attempt. */
+  UnaryOperator<ClientMessage> toAttempt = UnaryOperator.identity();
 
   /** The peers tried since the last back-off, and those still to try. */
   private final List<Id> asked = new ArrayList<>(1);
@@ -110,7 +114,7 @@ public final class ClientOperation extends Deadline {
     if (client.isMember() && client.server().leads(id)) {
       int mine = ++attempt;
       sending(client.server().applied(id));
-      client.local.send(request, reply -> onReply(mine, reply));
+      client.local.send(toAttempt.apply(request), reply -> onReply(mine, reply));
       return;
     }
     Optional<LeaderCache.Known> known = client.known(id);
@@ -145,7 +149,7 @@ public final class ClientOperation extends Deadline {
             finish(Result.failed(result.denial().get()));
           }
         };
-    client.sendAttempt(leader, request, deadline, onResult);
+    client.sendAttempt(leader, toAttempt.apply(request), deadline, onResult);
   }
 
   /** Restamps the request with the log index, unless an earlier attempt may have had an effect. */

@@ -18,6 +18,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Sends this node's requests to the leaders for their ids, which it remembers. An operation goes to
@@ -92,6 +93,17 @@ public final class OperationClient {
       long deadline,
       BooleanSupplier isAbandoned,
       Consumer<Result<ClientMessage.Reply>> done) {
+    execute(id, request, deadline, isAbandoned, UnaryOperator.identity(), done);
+  }
+
+  /** Executes a request that {@code toAttempt} may wrap, anew for each attempt. */
+  public void execute(
+      Id id,
+      ClientMessage request,
+      long deadline,
+      BooleanSupplier isAbandoned,
+      UnaryOperator<ClientMessage> toAttempt,
+      Consumer<Result<ClientMessage.Reply>> done) {
     if (inFlight.size() >= MAX_OPERATIONS) {
       fail(
           done,
@@ -101,6 +113,7 @@ public final class OperationClient {
     }
     ClientOperation operation = begin(id, request, deadline, done);
     operation.isAbandoned = isAbandoned;
+    operation.toAttempt = toAttempt;
     whenRoomFor(request, operation::begin);
   }
 

@@ -70,7 +70,7 @@ class PermissionMatrixTest {
   private static final String NOT_SENT_IN_THE_MATRIX =
       """
       Hop Suspected Connect PunchOffer PunchAnswer Adopt Refresh AskClient
-      ProbeResponse Accepted Declined AddAll Subscribe Survey Heartbeat Cancel
+      ProbeResponse Accepted Declined AddAll AddNext Subscribe Survey Heartbeat Cancel
       Register HostResponse HostFailure Handled
       """;
 

@@ -118,6 +118,10 @@ public final class Proposals {
     return twin != null;
   }
 
+  public boolean isPending(Operation op) {
+    return byOperation.containsKey(op);
+  }
+
   /** Accounts for a change that was just added to the overlay. Returns who pays for its wait. */
   public String charge(Demand demand, String token, int operations, int bytes) {
     if (demand.addsData()) {
