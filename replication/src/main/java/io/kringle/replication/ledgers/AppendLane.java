@@ -34,7 +34,7 @@ final class AppendLane {
   private static final int MAX_ITEMS = 512;
 
   /** More requests would make the batches of a busy lane smaller, and each item dearer. */
-  private static final int MAX_REQUESTS = Integer.getInteger("depth", 2);
+  private static final int MAX_REQUESTS = 2;
 
   /** Limits a batch, unless it has a single item. */
   private static final int MAX_BYTES = 256 * 1024;
