@@ -168,6 +168,22 @@ public sealed interface GroupMessage extends Message {
     }
   }
 
+  /** Carries the deliveries of one turn to the members on a node. */
+  record DeliverAll(List<Deliver> each) implements GroupMessage {
+    public static final int MAX = 256;
+
+    public DeliverAll {
+      each = Ranges.atMost("deliveries", MAX, each);
+    }
+  }
+
+  /** The response to {@link DeliverAll}, with the positions of those that no member has taken. */
+  record DeliverAllAck(List<Integer> refused) implements GroupMessage {
+    public DeliverAllAck {
+      refused = Ranges.atMost("refusals", DeliverAll.MAX, refused);
+    }
+  }
+
   /**
    * Tells the dispatcher of acknowledgements while the member's report waits for a commit, so that
    * it can deliver further messages. It may be lost, since the next report repeats them.

@@ -52,6 +52,8 @@ public final class TopicWireNumbers {
         .addCarried(235, ConsumerMessage.Holder.class)
         .addCarried(236, GroupMessage.Deliver.class)
         .addCarried(237, GroupMessage.DeliverAck.class)
+        .addCarried(1038, GroupMessage.DeliverAll.class)
+        .addCarried(1039, GroupMessage.DeliverAllAck.class)
         .add(238, GroupName.class)
         .addCarried(239, IndexMessage.IndexEntry.class)
         .addCarried(240, IndexMessage.UpdateIndex.class)

@@ -55,6 +55,7 @@ public final class TopicPermissions {
   private static void subscriptions(Schema schema) {
     schema
         .allowFromAllClients(GroupMessage.DeliverAck.class)
+        .allowFromAllClients(GroupMessage.DeliverAllAck.class)
         .allowFromClients(
             FilterMessage.OpenFilter.class,
             open -> Requirement.from(open.client()).and(topic(open.topic(), READ, WORK)))

@@ -405,6 +405,9 @@ class GroupTest {
       if (message instanceof RoutingMessage.Hop hop
           && codec.decode(hop.body().array()) instanceof GroupMessage.Deliver deliver) {
         numbers.add(deliver.member());
+      } else if (message instanceof RoutingMessage.Hop hop
+          && codec.decode(hop.body().array()) instanceof GroupMessage.DeliverAll all) {
+        numbers.add(all.each().getFirst().member());
       }
     });
     Worker worker = join(cluster, nodes).get(0);

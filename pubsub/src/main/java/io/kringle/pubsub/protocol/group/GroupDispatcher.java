@@ -19,7 +19,6 @@ import io.kringle.pubsub.messages.ConsumerMessage.FailedMessage;
 import io.kringle.pubsub.messages.ConsumerMessage.LastFailure;
 import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.GroupMessage.Deliver;
-import io.kringle.pubsub.messages.GroupMessage.DeliverAck;
 import io.kringle.pubsub.messages.GroupMessage.FailureReason;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
@@ -36,9 +35,7 @@ import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ServiceContext;
-import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -96,6 +93,7 @@ public final class GroupDispatcher implements RelaySubscriber {
   private final GapNotices gaps;
   private final GroupIntake intake;
   private final FailingMessages failing;
+  private final Deliveries deliveries;
 
   /** Tells this dispatcher from the earlier ones of its group. */
   private final long number;
@@ -146,6 +144,7 @@ public final class GroupDispatcher implements RelaySubscriber {
     this.gaps = new GapNotices(context, name, members);
     this.intake =
         new GroupIntake(context, service, name.topic(), progress, pending, gaps, this::dispatch);
+    this.deliveries = new Deliveries(context);
     this.failing = new FailingMessages(context, name, pending);
     this.number = context.world().random().nextLong() | 1;
     this.dispatchFrom = context.world().now();
@@ -517,21 +516,18 @@ public final class GroupDispatcher implements RelaySubscriber {
     member.begun(context.world().now());
     member.unconfirmed.add(message.sequence);
     pending.assign(message, member, context.world().now());
-    context
-        .routing()
-        .ask(
-            member.node(),
-            new Deliver(
-                name,
-                member.number(),
-                numbered,
-                epochs,
-                message.failures + 1,
-                number,
-                message.key,
-                progress.seek()),
-            AskOptions.within(LEASE),
-            response -> delivered(message.sequence, member, response));
+    deliveries.send(
+        member,
+        new Deliver(
+            name,
+            member.number(),
+            numbered,
+            epochs,
+            message.failures + 1,
+            number,
+            message.key,
+            progress.seek()),
+        outcome -> delivered(message.sequence, member, outcome));
   }
 
   /** Returns a callback that retries after a failure, and ignores a message that has gone. */
@@ -585,12 +581,11 @@ public final class GroupDispatcher implements RelaySubscriber {
   }
 
   /** Removes a member that is unreachable or does not know that it is a member. */
-  private void delivered(long sequence, Member member, Result<Message> response) {
-    boolean isHeld = response instanceof Result.Ok<Message> ok && ok.value() instanceof DeliverAck;
+  private void delivered(long sequence, Member member, Deliveries.Outcome outcome) {
     member.unconfirmed.remove(sequence);
-    if (!isHeld && !hasEnded && member.inFlight.containsKey(sequence)) {
+    if (outcome != Deliveries.Outcome.TAKEN && !hasEnded && member.inFlight.containsKey(sequence)) {
       pending.revoke(sequence, member);
-      if (response.hasFailed(Failure.Kind.REFUSED)) {
+      if (outcome == Deliveries.Outcome.REFUSED) {
         // The member is gone, so the messages on their way to it have not failed either.
         member.unconfirmed.forEach(other -> pending.revoke(other, member));
       }

@@ -59,6 +59,7 @@ final class GroupMembers {
       member.name = context.services().identities().describe(report.node().id(), report.profile());
     }
     member.serial = report.serial();
+    member.takesBatches = report.dispatcher() != 0;
     member.node = report.node();
     member.concurrency = report.concurrency();
     member.ackTimeoutNanos = report.ackTimeoutMillis() * 1_000_000;
@@ -162,6 +163,10 @@ final class GroupMembers {
     private Set<Long> busyKeys = new HashSet<>();
     private int concurrency;
     private long ackTimeoutNanos;
+
+    /** Whether it has named its dispatcher, which every version with batches does. */
+    boolean takesBatches;
+
     int attempts;
     String name = "";
     private long pauseMillis;

@@ -23,7 +23,9 @@ import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.ring.Peer;
 import io.kringle.routing.Responder;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -69,6 +71,11 @@ public final class SharedGroups {
             (delivery, request, responder) -> onDeliver(delivery.origin(), request, responder));
     context
         .routing()
+        .onDeliver(
+            GroupMessage.DeliverAll.class,
+            (delivery, all, responder) -> responder.reply(onDeliverAll(delivery.origin(), all)));
+    context
+        .routing()
         .onDeliver(GapNotice.class, (delivery, notice, responder) -> onGap(notice, responder));
   }
 
@@ -97,14 +104,28 @@ public final class SharedGroups {
   }
 
   private void onDeliver(Peer dispatcher, Deliver request, Responder responder) {
-    GroupMember member = members.get(request.member());
-    if (member != null
-        && member.name().equals(request.name())
-        && member.onDeliver(dispatcher, request)) {
+    if (take(dispatcher, request)) {
       responder.reply(new DeliverAck(request.message().sequence()));
     } else {
       responder.fail(Failure.Kind.REFUSED, "the consumer group member is not on this node");
     }
+  }
+
+  private GroupMessage.DeliverAllAck onDeliverAll(Peer dispatcher, GroupMessage.DeliverAll all) {
+    List<Integer> refused = new ArrayList<>();
+    for (int i = 0; i < all.each().size(); i++) {
+      if (!take(dispatcher, all.each().get(i))) {
+        refused.add(i);
+      }
+    }
+    return new GroupMessage.DeliverAllAck(refused);
+  }
+
+  private boolean take(Peer dispatcher, Deliver request) {
+    GroupMember member = members.get(request.member());
+    return member != null
+        && member.name().equals(request.name())
+        && member.onDeliver(dispatcher, request);
   }
 
   private void onGap(GapNotice notice, Responder responder) {
