@@ -98,6 +98,7 @@ final class InvalidWriteTest {
         .add(
             new LedgerMessage.Add(
                 LedgerName.of("k"), List.of(OP), List.of(large), 0, FairShare.ANONYMOUS),
+            Optional.empty(),
             replies::add);
 
     assertThat(replies).hasSize(2).allMatch(ClientMessage.NotLeader.class::isInstance);
