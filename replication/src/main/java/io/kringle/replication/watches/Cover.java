@@ -95,8 +95,9 @@ final class Cover implements WatchListener {
   private void distribute(List<Change> changes) {
     Set<SharedWatch> concerned = new LinkedHashSet<>();
     for (Change change : changes) {
+      WatchBacklogs.Waiting waiting = new WatchBacklogs.Waiting(change);
       for (SharedWatch watch : byText.matching(change.key())) {
-        watch.offer(change);
+        watch.offer(waiting);
         concerned.add(watch);
       }
     }

@@ -90,10 +90,11 @@ final class SharedWatch implements Watch {
   }
 
   /** Takes a change of a key that begins with its text. */
-  void offer(Change change) {
+  void offer(WatchBacklogs.Waiting waiting) {
+    Change change = waiting.change;
     boolean isWatched = what.isPrefix() || change.key().equals(what.text());
     if (isWatched && (phase == Phase.READING || (phase == Phase.FOLLOWING && isNew(change)))) {
-      backlog.add(change);
+      backlog.add(waiting);
     }
   }
 

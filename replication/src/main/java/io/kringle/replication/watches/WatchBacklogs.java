@@ -2,11 +2,11 @@ package io.kringle.replication.watches;
 
 import io.kringle.replication.watches.WatchMessage.Change;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
 
@@ -20,9 +20,6 @@ final class WatchBacklogs {
   private static final int REFERENCE_BYTES = 64;
 
   private final long limit;
-
-  /** The number of references to each change. */
-  private final IdentityHashMap<Change, Integer> references = new IdentityHashMap<>();
 
   /** Those that are not empty, oldest first. */
   private final SequencedSet<Backlog> behind = new LinkedHashSet<>();
@@ -39,20 +36,27 @@ final class WatchBacklogs {
     }
   }
 
-  private void hold(Change change) {
-    boolean isFirst = references.merge(change, 1, Integer::sum) == 1;
-    bytes += REFERENCE_BYTES + (isFirst ? change.heapBytes() : 0);
+  private void hold(Waiting waiting) {
+    bytes += REFERENCE_BYTES + (waiting.backlogs++ == 0 ? waiting.change.heapBytes() : 0);
   }
 
-  private void release(Change change) {
-    boolean isLast =
-        references.computeIfPresent(change, (_, count) -> count == 1 ? null : count - 1) == null;
-    bytes -= REFERENCE_BYTES + (isLast ? change.heapBytes() : 0);
+  private void release(Waiting waiting) {
+    bytes -= REFERENCE_BYTES + (--waiting.backlogs == 0 ? waiting.change.heapBytes() : 0);
+  }
+
+  /** A change, and the number of backlogs that have it. */
+  static final class Waiting {
+    final Change change;
+    private int backlogs;
+
+    Waiting(Change change) {
+      this.change = change;
+    }
   }
 
   /** The latest change of each key that one listener has yet to get, oldest key first. */
   final class Backlog {
-    private final Map<String, Change> changes = new LinkedHashMap<>();
+    private final Map<String, Waiting> changes = new LinkedHashMap<>();
     private final Runnable startOver;
 
     /** {@code startOver} must clear the backlog. */
@@ -64,9 +68,10 @@ final class WatchBacklogs {
       return changes.isEmpty();
     }
 
-    void add(Change change) {
-      hold(change);
-      Optional.ofNullable(changes.put(change.key(), change)).ifPresent(WatchBacklogs.this::release);
+    void add(Waiting waiting) {
+      hold(waiting);
+      Optional.ofNullable(changes.put(waiting.change.key(), waiting))
+          .ifPresent(WatchBacklogs.this::release);
       behind.add(this);
     }
 
@@ -74,20 +79,19 @@ final class WatchBacklogs {
     List<Change> first(long maxBytes) {
       List<Change> first = new ArrayList<>();
       long left = maxBytes;
-      for (Change change : changes.values()) {
-        left -= change.heapBytes();
+      for (Waiting waiting : changes.values()) {
+        left -= waiting.change.heapBytes();
         if (left < 0 && !first.isEmpty()) {
           break;
         }
-        first.add(change);
+        first.add(waiting.change);
       }
       return first;
     }
 
     void removeAll(List<Change> some) {
       for (Change change : some) {
-        changes.remove(change.key());
-        release(change);
+        release(Objects.requireNonNull(changes.remove(change.key())));
       }
       if (changes.isEmpty()) {
         behind.remove(this);
@@ -96,7 +100,7 @@ final class WatchBacklogs {
 
     /** Returns a copy. */
     List<Change> all() {
-      return List.copyOf(changes.values());
+      return changes.values().stream().map(waiting -> waiting.change).toList();
     }
   }
 }
