@@ -163,6 +163,7 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean, BeanNameAwa
   /**
    * Overrides a method of Spring 7, which would otherwise stop the nodes of cached test contexts.
    */
+  @Override
   public boolean isPauseable() {
     return false;
   }
