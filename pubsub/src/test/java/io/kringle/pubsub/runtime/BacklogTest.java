@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.GroupMembership;
 import io.kringle.GroupOptions;
+import io.kringle.Headers;
 import io.kringle.Kringle;
 import io.kringle.KringleTopics;
 import io.kringle.MissedMessages;
@@ -292,6 +293,25 @@ final class BacklogTest {
     for (Recorder each : List.of(member, subscriber)) {
       assertThat(each.received).containsExactlyInAnyOrderElementsOf(numbers(21, 30));
     }
+  }
+
+  @Test
+  void groupLearnsOfAGapBeforeAKeyGoesOn() {
+    limit(1_000, Retention.WhenFull.DROP_OLDEST);
+    createGroup();
+    IntStream.range(0, 30)
+        .forEach(i -> get(topics.publish(TOPIC, new byte[36], Headers.orderingKey("order"))));
+    Recorder member = new Recorder();
+    member.failingNotices = Integer.MAX_VALUE;
+
+    get(topics.join(TOPIC, "billing", member, GroupOptions.DEFAULT));
+    ring.run(Duration.ofSeconds(10));
+    assertThat(member.received).isEmpty();
+    member.failingNotices = 0;
+    ring.run(Duration.ofSeconds(10));
+
+    assertThat(member.missed).hasSize(1);
+    assertThat(member.received).isEqualTo(numbers(member.missed.getFirst().count() + 1, 30));
   }
 
   @Test

@@ -99,12 +99,11 @@ final class GroupIntake {
     }
   }
 
+  /** A lost message may have had any key, so the group learns of it before any key goes on. */
   private boolean isReady(Arrival arrival) {
     return arrival.key.isPresent()
         && (arrival.key.getAsLong() == OrderingKeys.NONE
-            || (progress.isFiltered()
-                ? gaps.isEmpty()
-                : progress.canPass(arrival.item.sequence())));
+            || (gaps.isEmpty() && progress.canPass(arrival.item.sequence())));
   }
 
   private void readKey(Arrival large) {
