@@ -305,7 +305,7 @@ public sealed interface LedgerMessage extends ClientMessage {
         .add(342, Ledgers.Summary.class)
         .addCarried(345, AddAll.class)
         .addCarried(346, AddAllReply.class)
-        .addCarried(357, AddNext.class)
+        .addCarried(570, AddNext.class)
         .add(502, LedgerName.class)
         .addCarried(555, AddChunk.class)
         .addCarried(556, ChunkAdded.class)
