@@ -26,6 +26,11 @@ public record GroupName(String topic, String group) {
     return Names.isName(readable) ? readable : KringleTopics.DEAD_LETTER_PREFIX + id();
   }
 
+  @Override
+  public String toString() {
+    return "group '" + group + "' of topic '" + topic + "'";
+  }
+
   /** Returns the position of the group's offset in the ring. */
   public Id id() {
     return LedgerName.of("", topic, group).id();

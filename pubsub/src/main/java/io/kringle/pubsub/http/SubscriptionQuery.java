@@ -13,6 +13,7 @@ import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.route.Parameters;
+import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.work.StreamRegistry;
 import io.kringle.pubsub.RemoteSubscriber.Client;
@@ -149,6 +150,9 @@ record SubscriptionQuery(
             switch (text) {
               case "now" -> new Start.Now();
               case "oldest" -> new Start.Oldest();
+              case String word when word.chars().noneMatch(Character::isDigit) ->
+                  throw ProblemException.badRequest(
+                      name + " must be now, oldest, a number or a time");
               default ->
                   text.indexOf('-') > 0
                       ? new Start.At(query.instant(name).orElseThrow())

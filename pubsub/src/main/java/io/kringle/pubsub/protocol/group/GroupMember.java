@@ -161,8 +161,7 @@ final class GroupMember implements Membership {
   }
 
   void begin() {
-    Failure late =
-        Failure.of(Failure.Kind.TIMEOUT, "timed out finding the leader of group " + name);
+    Failure late = Failure.of(Failure.Kind.TIMEOUT, "timed out finding the leader of " + name);
     timeout = context.after(TopicsConfig.SUBSCRIBE_TIMEOUT, () -> giveUp(late));
     handler.renewed(GroupDispatcher.LEASE);
     report();
@@ -443,7 +442,8 @@ final class GroupMember implements Membership {
     reportedFailures.addAll(returned);
     reasons.keySet().stream().skip(MemberReport.MAX_REASONS).forEach(reportedFailures::remove);
     boolean isStuck = handler.isStuck();
-    if (isStuck) {
+    // A message that was accepted before the leave may have reached the closed handler only since.
+    if (isStuck || isLeaving) {
       withdraw();
     }
     List<Long> busyKeys = busyKeys();
