@@ -271,6 +271,7 @@ final class StoredSamples {
 
   record Hidden(PrivateText text, PrivateNumber number, Delegating delegating) {}
 
+  @SuppressWarnings("UnusedVariable") // Justification: Jackson reads the field.
   static final class PrivateText {
     @JsonValue private final String text;
 
@@ -279,6 +280,7 @@ final class StoredSamples {
     }
   }
 
+  @SuppressWarnings("UnusedVariable") // Justification: Jackson reads the field.
   static final class PrivateNumber {
     @JsonValue private final long number;
 
