@@ -26,7 +26,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -52,7 +51,7 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
 
   private Optional<RemoteSubscriber.Client> client = Optional.empty();
 
-  private final AtomicInteger undecided = new AtomicInteger();
+  private int undecided;
 
   LiveSubscription(
       LiveTopics topics, String topic, TopicHandler handler, SubscribeOptions options) {
@@ -71,7 +70,9 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
   void connect(ProtocolStack stack, Consumer<Result<Registration>> done) {
     // The timer of a retry has ended with the previous stack.
     retries.ifPresent(RetryLane::resume);
-    SubscribeOptions now = options.from(start());
+    // Many subscriptions share their options, and a copy for each would add up.
+    Start start = start();
+    SubscribeOptions now = start.equals(options.from()) ? options : options.from(start);
     TopicIndex index = TopicsLayer.admin(stack).index();
     Consumer<Result<Registration>> confirmed =
         options
@@ -84,6 +85,11 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
             subscriber(stack),
             now,
             result -> confirmed.accept(result.map(this::recordStartOffset)));
+  }
+
+  private synchronized int addUndecided(int count) {
+    undecided += count;
+    return undecided;
   }
 
   private Start start() {
@@ -234,14 +240,14 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
       @Override
       public void offered(
           TopicOperations.Event event, Duration timeout, Consumer<Result<Bytes>> decide) {
-        if (undecided.incrementAndGet() > MAX_UNDECIDED) {
-          undecided.decrementAndGet();
+        if (addUndecided(1) > MAX_UNDECIDED) {
+          addUndecided(-1);
           decide.accept(refused("too many anycasts are queued for the subscriber"));
           return;
         }
         Consumer<Result<Bytes>> decided =
             verdict -> {
-              undecided.decrementAndGet();
+              addUndecided(-1);
               calls.enter(stack, () -> decide.accept(verdict));
             };
         long since = calls.nanos();
