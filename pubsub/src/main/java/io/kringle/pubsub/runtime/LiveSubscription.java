@@ -182,7 +182,7 @@ final class LiveSubscription extends LiveConsumer implements TopicSubscription {
             .map(oldest -> oldest instanceof RetriedDelivery retried ? retried.attempts() : null);
       }
 
-      /** A remote client may have another stream, so it decides whether to subscribe again. */
+      // A remote client may have another stream, so it decides whether to subscribe again.
       @Override
       public void superseded(RemoteSubscriber.Client same, Failure reason) {
         if (remoteClient().isPresent()) {
