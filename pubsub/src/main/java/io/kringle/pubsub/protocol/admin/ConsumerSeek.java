@@ -38,12 +38,12 @@ record ConsumerSeek(TopicsContext context, IndexEntry consumer, Seek seek) {
 
   private Async<Optional<Seek.Result>> move(CommittedOffset offset, Summary topic, long after) {
     if (seek.isDryRun()) {
-      return effect(offset, topic, after).map(Optional::of);
+      return effect(offset, after).map(Optional::of);
     }
     long number = context.world().random().nextLong() | 1;
     SeekConsumer request = new SeekConsumer(consumer, offset.seek(), number, after, offset.epoch());
     // The count comes first, so that its failure does not hide a move.
-    return effect(offset, topic, after)
+    return effect(offset, after)
         .then(planned ->
             context
                 .call(consumer, request)
@@ -54,7 +54,7 @@ record ConsumerSeek(TopicsContext context, IndexEntry consumer, Seek seek) {
                             new Seek.Result(moved + 1, planned.repeated(), planned.skipped()))));
   }
 
-  private Async<Seek.Result> effect(CommittedOffset offset, Summary topic, long after) {
+  private Async<Seek.Result> effect(CommittedOffset offset, long after) {
     MessageCounter counter = new MessageCounter(context, consumer, offset);
     long touched = offset.passed().done().stream().reduce(offset.passedUpTo(), Math::max);
     Async<Long> repeated =
