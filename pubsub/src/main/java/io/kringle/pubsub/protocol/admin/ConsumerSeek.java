@@ -27,7 +27,7 @@ record ConsumerSeek(TopicsContext context, IndexEntry consumer, Seek seek) {
         .then(to ->
             context
                 .describe(LedgerName.of(consumer.topic()))
-                .then(topic -> move(stored.in(topic.epochs()), topic, position(to, topic))));
+                .then(topic -> move(stored.in(topic.epochs()), position(to, topic))));
   }
 
   private static long position(Start to, Summary topic) {
@@ -36,7 +36,7 @@ record ConsumerSeek(TopicsContext context, IndexEntry consumer, Seek seek) {
         after == StartNumbers.NOW ? topic.last() : after, topic.first() - 1, topic.last());
   }
 
-  private Async<Optional<Seek.Result>> move(CommittedOffset offset, Summary topic, long after) {
+  private Async<Optional<Seek.Result>> move(CommittedOffset offset, long after) {
     if (seek.isDryRun()) {
       return effect(offset, after).map(Optional::of);
     }
