@@ -264,8 +264,7 @@ final class ScopeIsolationHttpTest {
       HttpResponse<Stream<String>> response =
           send(token, route.method().name(), target, "", BodyHandlers.ofLines());
       try (Stream<String> lines = response.body()) {
-        boolean ends =
-            response.statusCode() != 200 || route.signature().events().containsKey("current");
+        boolean ends = response.statusCode() != 200 || route.path().toString().equals("/v1/watch");
         return response.statusCode()
             + (ends ? lines : Stream.<String>empty())
                 .takeWhile(line -> !line.equals("event: current"))
