@@ -6,7 +6,9 @@ import io.kringle.Kringle;
 import io.kringle.KringleFuture;
 import io.kringle.ScanOptions;
 import io.kringle.Schedule;
+import io.kringle.Seek;
 import io.kringle.StoreWrite;
+import io.kringle.SubscribeOptions;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
 import io.kringle.TaskWorker;
@@ -45,6 +47,7 @@ final class ApiCalls {
           Map.entry(Map.class, Map.of()),
           Map.entry(ScanOptions.class, ScanOptions.prefix("name")),
           Map.entry(CallOptions.class, CallOptions.timeout(Duration.ofSeconds(5))),
+          Map.entry(Seek.class, Seek.group("name", new SubscribeOptions.Start.Oldest())),
           Map.entry(Schedule.class, Schedule.every(Duration.ofHours(1))));
 
   /** The calls that lead from a node to each interface. */
