@@ -4,7 +4,7 @@ import io.kringle.Headers;
 import io.kringle.common.Ranges;
 
 /**
- * What a consumer has made of an unacknowledged message so far.
+ * A consumer's delivery attempts for an unacknowledged message.
  *
  * @param key its ordering key; empty if it has none
  * @param error the reason for the last failure; empty if that is unknown

@@ -60,7 +60,7 @@ public sealed interface FilterMessage extends Message {
   }
 
   /**
-   * What a filter has found among the messages after one number, and up to another.
+   * A filter's result for the messages after one number, and up to another.
    *
    * @param message the only match, which is the last of them; a manifest if it is large
    * @param isGap whether the topic no longer has these messages
@@ -81,7 +81,7 @@ public sealed interface FilterMessage extends Message {
   }
 
   /**
-   * How far a client has come with a filter.
+   * A client's position in a filter.
    *
    * @param received the end of the last {@link Match} that has arrived
    * @param settled the number up to which all matches are acknowledged, or {@link #CLOSED}

@@ -22,7 +22,7 @@ final class FilterScan {
   private int epoch = -1;
 
   /**
-   * What a scan has found.
+   * The result of a scan.
    *
    * @param position the last message that it has read
    * @param unmatchedUpTo the message before the first match, or else the position

@@ -96,7 +96,7 @@ public final class OperationClient {
     execute(id, request, deadline, isAbandoned, UnaryOperator.identity(), done);
   }
 
-  /** Executes a request that {@code toAttempt} may wrap, anew for each attempt. */
+  /** Executes a request that {@code toAttempt} may wrap before each attempt. */
   public void execute(
       Id id,
       ClientMessage request,

@@ -47,7 +47,7 @@ final class KeyOrder {
     private long count;
     private boolean isParked;
 
-    /** What an earlier dispatcher has stored about the first message. */
+    /** The failures of the first message, as stored by an earlier dispatcher. */
     private @Nullable FailedMessage restored;
 
     private Line(long key) {
