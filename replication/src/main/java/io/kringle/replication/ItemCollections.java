@@ -224,10 +224,8 @@ public interface ItemCollections {
      * Returns the few items that remain when an operator deletes a suspended collection, such as a
      * counter that must never repeat a number. Any of the present items may be unreadable. If the
      * deletion is interrupted, the next leader calls this method again.
-     *
-     * @param recoveries see {@link LeaderTerm#recoveries}
      */
-    default List<Item> remainder(Id collection, int recoveries) {
+    default List<Item> remainder(Id collection, LeaderTerm term) {
       return List.of();
     }
   }

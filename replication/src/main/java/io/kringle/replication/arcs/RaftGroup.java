@@ -357,7 +357,7 @@ public final class RaftGroup implements RoleTransitions {
     @Override
     public void resumed(Entry.Resume entry) {
       leadership().ifPresent(Leadership::broadcastCommit);
-      node.replicas.resume(replica.arc, entry.fence());
+      node.replicas.resume(replica.arc, entry);
     }
 
     @Override

@@ -213,7 +213,7 @@ public final class Recoveries {
     Configuration alone = replica.configuration().recovered(fence, node.self());
     replace(
         group,
-        replica.meta().recovered(alone, Optional.of(Instant.ofEpochMilli(node.world.wallClock()))),
+        replica.meta().recovered(alone, Instant.ofEpochMilli(node.world.wallClock())),
         batch,
         true,
         result -> done.accept(result.map(stored -> found)));
@@ -230,15 +230,15 @@ public final class Recoveries {
    * Continues a replica in the lineage that its {@link Entry.Resume} starts. Records that were
    * copied from a replica that was further on may reflect lost entries, and are copied again.
    */
-  public void resume(RaftGroup group, RecoveryFence fence) {
+  public void resume(RaftGroup group, Entry.Resume entry) {
     Replica replica = group.replica;
-    Configuration resumed = replica.configurations.applied().resumed(fence);
+    Configuration resumed = replica.configurations.applied().resumed(entry.fence());
     LOG.warn(
         "{} resumes from the best log that is left, and may have lost acknowledged writes: most of"
             + " its replicas had lost their latest ones",
         group);
     node.world.report(replica.event("arc-resumed").with("index", replica.applied()));
-    ArcMeta meta = replica.meta().recovered(resumed, Optional.empty());
+    ArcMeta meta = replica.meta().recovered(resumed, Instant.ofEpochMilli(entry.timeOfDay()));
     if (replica.copied() >= replica.applied()) {
       meta =
           ArcMeta.keepingRecords(

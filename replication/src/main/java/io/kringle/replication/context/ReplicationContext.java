@@ -16,7 +16,6 @@ import io.kringle.replication.messages.stored.EntryWriter;
 import io.kringle.replication.messages.stored.Merging;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
-import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -106,7 +105,7 @@ public final class ReplicationContext extends RequestContext {
     void merge(PastMerge merge, Entry.CommitMerge entry);
 
     /** Starts the lineage of the {@link Entry.Resume} that a replica has just applied. */
-    void resume(long arc, RecoveryFence fence);
+    void resume(long arc, Entry.Resume entry);
 
     /** Handles the news that {@code arc}, with these past splits, was merged. */
     void merged(PastMerge merge, long arc, List<PastSplit> splits, List<CommittedTerms> histories);

@@ -10,7 +10,6 @@ import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Merging;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
-import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.requests.OperationServer;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -65,7 +64,7 @@ final class NoReplicas implements Supplier<OperationServer> {
     }
 
     @Override
-    public void resume(long arc, RecoveryFence fence) {
+    public void resume(long arc, Entry.Resume entry) {
       throw noReplica();
     }
 

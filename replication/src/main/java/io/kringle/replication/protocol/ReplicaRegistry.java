@@ -9,7 +9,6 @@ import io.kringle.replication.messages.stored.Entry;
 import io.kringle.replication.messages.stored.Merging;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
-import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -54,9 +53,9 @@ record ReplicaRegistry(Replication replication) implements ReplicationContext.Re
   }
 
   @Override
-  public void resume(long arc, RecoveryFence fence) {
+  public void resume(long arc, Entry.Resume entry) {
     replication.recoveries.resume(
-        Objects.requireNonNull(replication.groups.byArc().get(arc)), fence);
+        Objects.requireNonNull(replication.groups.byArc().get(arc)), entry);
   }
 
   @Override

@@ -122,7 +122,8 @@ public final class Leadership {
     return new Entry.Resume(
         replica.term(),
         RecoveryFence.by(replica.arc, replica.configuration(), above, node.world.random())
-            .resuming(replica.generation(), last, replica.log.termsUpTo(last)));
+            .resuming(replica.generation(), last, replica.log.termsUpTo(last)),
+        node.world.wallClock());
   }
 
   /**

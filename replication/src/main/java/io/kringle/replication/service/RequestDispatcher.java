@@ -8,6 +8,7 @@ import io.kringle.replication.IncompleteItems;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.ItemLoader;
 import io.kringle.replication.ItemPrefetcher;
+import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.messages.stored.Receipt;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -178,12 +179,8 @@ final class RequestDispatcher<S extends ServiceState>
   }
 
   @Override
-  public List<ItemCollections.Item> remainder(Id collection, int recoveries) {
-    return definition
-        .remainder
-        .apply(new StoredItems(host, collection), recoveries)
-        .entrySet()
-        .stream()
+  public List<ItemCollections.Item> remainder(Id collection, LeaderTerm term) {
+    return definition.remainder.apply(new StoredItems(host, collection), term).entrySet().stream()
         .map(each -> new ItemCollections.Item(each.getKey(), encode(each.getValue())))
         .toList();
   }

@@ -42,7 +42,7 @@ public final class ServiceBuilder<S extends ServiceState> {
   final Map<Class<? extends Message>, Route<S>> routes = new LinkedHashMap<>();
   Function<StoredItems, String> describer = items -> "a collection";
   BiFunction<String, Message, Optional<Message>> restorer = (key, item) -> Optional.of(item);
-  BiFunction<StoredItems, Integer, Map<String, Message>> remainder =
+  BiFunction<StoredItems, LeaderTerm, Map<String, Message>> remainder =
       (items, recoveries) -> Collections.emptyMap();
   Consumer<IncompleteItems> mender = items -> {};
   List<Id> fixed = List.of();
@@ -216,11 +216,10 @@ public final class ServiceBuilder<S extends ServiceState> {
    * Chooses the few items that remain when an operator deletes a suspended collection, such as a
    * counter that must never repeat a number. An interrupted deletion asks again.
    *
-   * @param kept receives the items, any of which may be unreadable, and {@link
-   *     LeaderTerm#recoveries}
+   * @param kept receives the items, any of which may be unreadable
    */
   public ServiceBuilder<S> keepOnDelete(
-      BiFunction<StoredItems, Integer, Map<String, Message>> kept) {
+      BiFunction<StoredItems, LeaderTerm, Map<String, Message>> kept) {
     remainder = kept;
     return this;
   }

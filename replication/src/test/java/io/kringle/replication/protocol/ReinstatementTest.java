@@ -8,10 +8,13 @@ import io.kringle.replication.Integrity;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.Versioned;
+import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.arcs.RaftGroup;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.stored.Entry;
+import io.kringle.spi.RestorePlan;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -155,6 +158,37 @@ class ReinstatementTest {
     settle();
 
     assertAllHave("latest");
+  }
+
+  @Test
+  void restoredRingResumesBelowTheNumbersOfTheNextRestore() {
+    Operator ring = Operator.ofRing(3);
+    RestorePlan plan = planOfNow(ring);
+    Outcomes.valueOf(ring.begin(plan));
+    Outcomes.valueOf(ring.finish(plan));
+    ring.cluster().run(WHILE);
+    List<Cluster.Node> nodes = ring.cluster().live();
+    List<Disk> copies = nodes.stream().map(node -> node.disk.copy()).toList();
+    long lost = put(ring);
+    for (int i = 0; i < nodes.size(); i++) {
+      nodes.get(i).kill();
+      nodes.get(i).disk = copies.get(i).reporting(Integrity.TRUNCATED);
+    }
+    ring.cluster().forgetDecisions();
+
+    ring.cluster().restartAll();
+    ring.cluster().run(WHILE.multipliedBy(3));
+
+    assertThat(put(ring)).isStrictlyBetween(lost, planOfNow(ring).versionBase());
+  }
+
+  private static RestorePlan planOfNow(Operator ring) {
+    Instant now = Instant.ofEpochMilli(ring.node().world.wallClock());
+    return RestorePlan.at(now, now, Operator.PLAN);
+  }
+
+  private static long put(Operator ring) {
+    return ((WriteOutcome.Written) Outcomes.valueOf(ring.node().put("key", "value"))).version();
   }
 
   @Test

@@ -16,7 +16,7 @@ public final class Release {
   public static final String VERSION = read();
 
   /** The format of the data directories and backups that this version writes. */
-  public static final int FORMAT = 5;
+  public static final int FORMAT = 6;
 
   private Release() {}
 

@@ -71,13 +71,11 @@ public record ArcMarks(
    * are unknown, so versions continue in the epoch after the highest that the arc knows of. That
    * includes an unfinished restore, because its last step may be among the lost writes.
    *
-   * @param now where a restored arc continues {@linkplain RestorePlan#afterLoss instead}; empty if
-   *     several replicas must reach the same result
+   * @param now where a restored arc continues {@linkplain RestorePlan#afterLoss instead}
    */
-  public ArcMarks recovered(long generation, Optional<Instant> now) {
+  public ArcMarks recovered(long generation, Instant now) {
     long known = Math.max(epochs(0).version(), restored().version());
-    long next = RestorePlan.nextEpoch(known);
-    long base = now.map(time -> RestorePlan.afterLoss(known, time).orElse(next)).orElse(next);
+    long base = RestorePlan.afterLoss(known, now).orElse(RestorePlan.nextEpoch(known));
     return new ArcMarks(
         purgedIndex, purgedVersion, restore, reserved, hasTransactions, base, generation);
   }

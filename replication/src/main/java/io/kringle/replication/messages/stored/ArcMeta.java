@@ -67,7 +67,7 @@ public record ArcMeta(
    * that they differ from anything that other members commit. Record versions skip those that may
    * have been lost, and the marks report a possible loss.
    */
-  public ArcMeta recovered(Configuration alone, Optional<Instant> now) {
+  public ArcMeta recovered(Configuration alone, Instant now) {
     long first = alone.generation();
     return withEmptyLog(alone, first, first, splits, marks.recovered(first, now), time);
   }

@@ -58,8 +58,10 @@ public sealed interface Entry extends Message {
   /**
    * Records that the arc may have lost committed entries, and ends its log. Each member continues
    * with its records in the lineage of the fence, as after a forced recovery (ADR 14).
+   *
+   * @param timeOfDay the leader's, in milliseconds since 1970; 0 before format 6
    */
-  record Resume(long term, RecoveryFence fence) implements Entry {}
+  record Resume(long term, RecoveryFence fence, @Added long timeOfDay) implements Entry {}
 
   /** Persists the arc's clock and changes nothing else. */
   record Tick(long term, long time) implements Entry {}

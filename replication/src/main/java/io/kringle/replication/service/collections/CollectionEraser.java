@@ -126,7 +126,9 @@ final class CollectionEraser {
       List<Item> puts =
           new ArrayList<>(
               service.handlers.ask(
-                  collection, it -> it.remainder(collection, replica.recoveries()), List.of()));
+                  collection,
+                  it -> it.remainder(collection, RingCollections.termOf(replica)),
+                  List.of()));
       puts.add(new Item(MARKER, Bytes.EMPTY));
       kept = Optional.of(puts.stream().map(Item::key).toList());
       service.append(collection, puts, List.of());

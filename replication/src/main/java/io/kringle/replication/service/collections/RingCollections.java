@@ -119,14 +119,16 @@ public final class RingCollections implements ItemCollections, LocalStorage, Sus
         .groups
         .settled(collection)
         .filter(leader -> !leader.duty(CollectionLeader.class).collections.isClosed(collection))
-        .map(leader -> leader.replica)
-        .map(here ->
-            new LeaderTerm(
-                here.arc,
-                here.term(),
-                here.recoveries(),
-                here.marks().restored(),
-                here.marks().timedBase()));
+        .map(leader -> termOf(leader.replica));
+  }
+
+  static LeaderTerm termOf(Replica replica) {
+    return new LeaderTerm(
+        replica.arc,
+        replica.term(),
+        replica.recoveries(),
+        replica.marks().restored(),
+        replica.marks().timedBase());
   }
 
   @Override

@@ -122,7 +122,7 @@ final class SuspensionTest {
           .idempotent(Add.class, State::store)
           .longPoll(Await.class, (state, request, open) -> {})
           .describedAs(items -> "counter 'c'")
-          .keepOnDelete((items, recoveries) -> Map.of("counter", KEPT))
+          .keepOnDelete((_, _) -> Map.of("counter", KEPT))
           .start(node.serviceHost());
     }
     leader = leader();

@@ -13,8 +13,10 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.UnknownFields;
 import io.kringle.spi.RestorePlan;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -229,6 +231,19 @@ public sealed interface LeaseItem extends Message {
         return new TokenCounter(term.base(), term.recoveries(), true, 0, unknown);
       }
       return recoveries == term.recoveries() ? this : nextEpoch(term.recoveries());
+    }
+
+    /**
+     * Returns the counter of a shard that has lost its leases, and perhaps its counter. In a
+     * restored ring it follows the clock, or the next restore would start below its tokens.
+     */
+    public static TokenCounter afterLoss(
+        Optional<TokenCounter> stored, LeaderTerm term, Instant now) {
+      OptionalLong timed = RestorePlan.afterLoss(stored.orElse(INITIAL).in(term).last, now);
+      int recoveries = term.recoveries();
+      return timed.isPresent()
+          ? new TokenCounter(timed.getAsLong(), recoveries, true, 0, UnknownFields.NONE)
+          : stored.orElseGet(() -> INITIAL.nextEpoch(recoveries)).nextEpoch(recoveries);
     }
 
     /** Skips one epoch per new recovery, as the start of an earlier epoch may have been lost. */

@@ -22,6 +22,7 @@ import io.kringle.replication.service.StoredItems;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -69,7 +70,7 @@ final class LeaseServer {
                 context -> context.items().prefetchAll(LeaseItem.PREFIX), ReleasedKeys::prefetch)
             .prefetchOthers(this::prefetchOthers)
             .sharded(LeaseShards.ALL, "the lease table", LeaseServer::hasClocks)
-            .keepOnDelete(LeaseServer::nextEpoch)
+            .keepOnDelete(this::nextEpoch)
             .onRestore((_, item) -> LeaseItem.restored(item))
             .start(node);
   }
@@ -87,13 +88,12 @@ final class LeaseServer {
    * Starts a new epoch of tokens, as after a recovery: fencing tokens must keep growing, and the
    * holders of the deleted leases need time to notice their loss.
    */
-  private static Map<String, Message> nextEpoch(StoredItems items, int recoveries) {
+  private Map<String, Message> nextEpoch(StoredItems items, LeaderTerm term) {
     TokenCounter counter =
-        items
-            .get(TokenCounter.INITIAL.key())
-            .flatMap(item -> item.salvage(TokenCounter.class))
-            .orElseGet(() -> TokenCounter.INITIAL.nextEpoch(recoveries))
-            .nextEpoch(recoveries);
+        TokenCounter.afterLoss(
+            items.get(TokenCounter.INITIAL.key()).flatMap(item -> item.salvage(TokenCounter.class)),
+            term,
+            Instant.ofEpochMilli(node.world().wallClock()));
     return Collections.singletonMap(counter.key(), counter);
   }
 

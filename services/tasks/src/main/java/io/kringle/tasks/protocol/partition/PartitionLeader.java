@@ -129,7 +129,7 @@ public final class PartitionLeader implements ServiceState {
         .query(QueueMessage.CountTasks.class, (leader, count) -> Result.ok(leader.counts()))
         .prefetch(PartitionState::prefetch, PartitionLeader::prefetchKeys)
         .describedAs(items -> new SuspendedPartition(items).describe())
-        .keepOnDelete((items, recoveries) -> new SuspendedPartition(items).remainder())
+        .keepOnDelete((items, _) -> new SuspendedPartition(items).remainder())
         .onIncompleteRecovery(PartitionMender::mend)
         .onRestore(PartitionLeader::restored);
   }
