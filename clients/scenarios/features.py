@@ -224,6 +224,26 @@ def groups_keep_the_order_of_a_key_through_failures_and_a_lost_member(t):
         topic.publish(0, ordering_key="x" * 513)
 
 
+def a_handler_that_hangs_holds_up_no_other_key(t):
+    topic, handled, hanging, released = t.ring.topic(t.name), queue.Queue(), threading.Event(), threading.Event()
+
+    def hang(message):
+        hanging.set()
+        released.wait(2 * TIMEOUT)
+        handled.put((message.value, message.attempt))
+
+    topic.consume("g", hang, ack_timeout=seconds(10 * TIMEOUT))
+    for number in range(20):
+        topic.publish(number, ordering_key=str(number))
+    assert hanging.wait(TIMEOUT)
+    topic.consume("g", lambda message: handled.put((message.value, message.attempt)))
+    equal(sorted(handled.get(timeout=TIMEOUT) for _ in range(19)), [(number, 1) for number in range(1, 20)])
+    released.set()
+    equal(handled.get(timeout=TIMEOUT), (0, 1))
+    time.sleep(0.3)
+    assert handled.empty()
+
+
 def filtered_subscriptions_share_connections_and_resume(t):
     relay, ring = t.relayed()
     topic, handled = t.ring.topic(t.name), queue.Queue()

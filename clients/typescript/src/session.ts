@@ -39,6 +39,8 @@ export class Session {
   readonly #answers: string;
   /** Bounded by the node, which sends no more work until it has these results. */
   readonly #unsent: Report[] = [];
+  /** The items that go back to the ring, until the node has confirmed that. */
+  #rejected = new Set<string>();
   #singly = 0;
   #sender: Promise<void> | undefined;
   #heardAt = performance.now();
@@ -65,17 +67,21 @@ export class Session {
   report(id: string, result: Result): void {
     if (!this.stream.isOpen) return;
     this.#unsent.push([id, result]);
+    if (result.failed || result.returned) this.#rejected.add(id);
     this.#sender ??= this.#sendAll();
   }
 
-  /** Whether the node may have given this stream's work to others, as after a freeze of this process. */
-  get isInDoubt(): boolean {
-    return performance.now() - this.#renewedAt > LEASE && this.stream.isOpen;
+  /**
+   * Whether the node may give an item of this stream to others: after a freeze of this process, and while the
+   * rejection of an earlier delivery may be sent again.
+   */
+  isInDoubt(id: string): boolean {
+    return (performance.now() - this.#renewedAt > LEASE || this.#rejected.has(id)) && this.stream.isOpen;
   }
 
-  /** Waits until the node accepts a heartbeat, or the stream ends. */
-  async resolveDoubt(): Promise<void> {
-    while (this.isInDoubt) await sleep(LEASE_POLL_INTERVAL);
+  /** Waits until the node has answered, or the stream ends. */
+  async resolveDoubt(id: string): Promise<void> {
+    while (this.isInDoubt(id)) await sleep(LEASE_POLL_INTERVAL);
   }
 
   /** Whether the node still lacks a result. */
@@ -134,6 +140,7 @@ export class Session {
           this.#recover(batch, error);
         }
       }
+      if (this.#rejected.size) this.#rejected = this.#rejected.intersection(new Set(this.#unsent.map(([id]) => id)));
     }
     this.#sender = undefined;
   }

@@ -230,6 +230,7 @@ export class Topic<T> {
         delivery: next ?? new Delivery(json, Buffer.alloc(0), {}),
         run: async () => (await (next ? handler(next) : onMissed!(missed(event))), {}),
         failed: (error) => (error instanceof NonRetryableError ? failure(error, { noRetry: true }) : undefined),
+        hasKey: next?.orderingKey !== undefined,
       };
     };
     return Worker.start(this.#transport, { path: this.#path + parameters, concurrency, handler, job, isGroup: true });

@@ -10,6 +10,7 @@ import type { Transport } from "./transport.js";
 
 const GRACE = 20_000;
 const SLOT_POLL_INTERVAL = 100;
+const PATIENCE = 1000;
 
 /** Runs on the event loop. One that blocks the loop for 6 s counts as frozen, and loses its work. */
 export type Handler<D, R = unknown> = (delivery: D) => R | Promise<R>;
@@ -58,6 +59,8 @@ export interface Job {
   run: () => Promise<Result>;
   /** Returns nothing for an unexpected error. */
   failed: (error: unknown) => Result | undefined;
+  /** Whether it holds up an ordering key while it waits for a handler. */
+  hasKey?: boolean;
 }
 
 /** @internal What differs between the kinds of work. */
@@ -77,6 +80,7 @@ interface Running {
   id: string;
   job: Job;
   hasBegun?: boolean;
+  beganAt?: number;
   done?: Promise<void>;
 }
 
@@ -137,16 +141,29 @@ export class Worker implements AsyncDisposable {
   /** Each stream has its own slots, or its work would time out behind the handlers of an earlier one. */
   async #receive(session: Session): Promise<void> {
     const slots = new Semaphore(this.#kind.concurrency);
+    const watchdog = this.#kind.isGroup ? setInterval(() => this.#freeKeys(session), PATIENCE / 2).unref() : undefined;
     try {
       for (let event; (event = await session.stream.next());) this.#dispatch(session, event, slots);
     } catch (error) {
       this.#fail(error);
     }
+    clearInterval(watchdog);
     // Whatever has stopped the reading, the heartbeats must not go on without it.
     session.stream.close();
     session.obsolete.abort();
     this.#cancel((running) => running.session === session);
     this.#receivers.delete(session);
+  }
+
+  /** Hands back the waiting messages with a key while all handlers hang, so that other members get them. */
+  #freeKeys(session: Session): void {
+    const limit = performance.now() - PATIENCE;
+    const own = [...this.#running].filter((running) => running.session === session);
+    if (own.filter(({ beganAt = Infinity }) => beganAt < limit).length < this.#kind.concurrency) return;
+    for (const running of own.filter(({ job, hasBegun }) => job.hasKey && !hasBegun)) {
+      this.#running.delete(running);
+      session.report(running.id, { returned: true });
+    }
   }
 
   /** Lets a stream finish the work that has begun, before its token is revoked. */
@@ -204,11 +221,13 @@ export class Worker implements AsyncDisposable {
     const { session, id, job } = running;
     // A group sends messages ahead.
     if (!slots.tryAcquire()) await slots.acquire();
-    if (session.isInDoubt) await session.resolveDoubt();
+    if (!this.#running.has(running)) return slots.release();
+    if (session.isInDoubt(id)) await session.resolveDoubt(id);
     if (session.obsolete.signal.aborted) {
       if (!this.#kind.isGroup) session.report(id, { returned: true });
     } else if (session.stream.isOpen && !(this.#closing && this.#kind.isGroup)) {
       running.hasBegun = true;
+      running.beganAt = performance.now();
       session.report(id, job.delivery.isCancelled ? failure("the handler was cancelled") : await this.#outcome(job));
     }
     this.#running.delete(running);

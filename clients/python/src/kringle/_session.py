@@ -57,6 +57,8 @@ class Session:
         self._renewed_or_ended = asyncio.Event()
         # Bounded by the node, which sends no more work until it has these results.
         self._unsent: collections.deque[tuple[int, Result]] = collections.deque()
+        # The items that go back to the ring, until the node has confirmed that.
+        self._rejected: set[int] = set()
         self._singly = 0
         self._sender: asyncio.Task[None] | None = None
         self._runtime.spawn(self._keep_alive())
@@ -65,12 +67,17 @@ class Session:
         """Sends a result soon, together with those that arrive meanwhile."""
         if self.stream.is_open:
             self._unsent.append((number, result))
+            if result.flags:
+                self._rejected.add(number)
             if not self._sender or self._sender.done():
                 self._sender = self._runtime.spawn(self._send_all())
 
-    async def resolve_doubt(self) -> None:
-        """Waits while the node may have given this open stream's work to others, as after a freeze of this process."""
-        while time.monotonic() - self._renewed_at > _LEASE and self.stream.is_open:
+    async def resolve_doubt(self, number: int) -> None:
+        """Waits while the node may give an item of this open stream to others.
+
+        That is so after a freeze of this process, and while the rejection of an earlier delivery may be sent again.
+        """
+        while (time.monotonic() - self._renewed_at > _LEASE or number in self._rejected) and self.stream.is_open:
             self._renewed_or_ended.clear()
             await self._renewed_or_ended.wait()
 
@@ -144,6 +151,8 @@ class Session:
                     failures += 1
                 else:
                     self._recover(batch, failure)
+            if self._rejected:
+                self._rejected &= {number for number, _ in self._unsent}
 
     def _take_batch(self) -> list[tuple[int, Result]]:
         batch = [self._unsent.popleft()]

@@ -235,7 +235,8 @@ class Topic(Generic[T]):
 
         def job(event: Event, _: Session) -> Job:
             if event.type != "missed":
-                return Job(Message(self._codec, event), handler, _acknowledged, _message_failed)
+                message = Message(self._codec, event)
+                return Job(message, handler, _acknowledged, _message_failed, message.ordering_key is not None)
             gap = _of_gap(event.json())
             if on_missed is None:
                 # A node of version 0.6 goes on unasked.

@@ -7,6 +7,7 @@ import contextvars
 import functools
 import inspect
 import os
+import time
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, Generic, TypeAlias, TypeVar
@@ -30,6 +31,7 @@ Handler: TypeAlias = Callable[[T], Awaitable[R]] | Callable[[T], R]
 GRACE = 20.0
 _LAST_RESULTS_TIMEOUT = 3.0
 _STUCK_WARNING = 10.0
+_PATIENCE = 1.0
 _RETURNED = Result(flags={"returned": True})
 
 IS_IN_HANDLER = contextvars.ContextVar("kringle.is_in_handler", default=False)
@@ -58,12 +60,17 @@ class Delivery(Generic[T]):
 
 @dataclass(slots=True)
 class Job:
-    """One item of a stream: the handler's argument, and how its outcome becomes a result."""
+    """One item of a stream: the handler's argument, and how its outcome becomes a result.
+
+    Attributes:
+        has_key: Whether it holds up an ordering key while it waits for a handler.
+    """
 
     delivery: Delivery[Any]
     handler: Callable[[Any], Any]
     succeeded: Callable[[Any], Result]
     failed: Callable[[Exception], Result | None]
+    has_key: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,6 +90,7 @@ class Rules:
 class _Running:
     job: Job
     has_begun: bool = False
+    began_at: float = 0
     is_in_thread: bool = False
     is_interrupted: bool = False
 
@@ -152,6 +160,8 @@ class Worker:
     async def _receive(self, session: Session) -> None:
         """Each stream has its own slots, or its work would time out behind the handlers of an earlier one."""
         slots = asyncio.Semaphore(self._concurrency)
+        if self._rules.is_group:
+            self._runtime.spawn(self._free_keys(session))
         try:
             while event := await session.stream.next():
                 self._dispatch(session, event, slots)
@@ -163,6 +173,17 @@ class Worker:
             session.obsolete.set()
             self._cancel(session, None)
             del self._receivers[session]
+
+    async def _free_keys(self, session: Session) -> None:
+        """Hands back the waiting messages with a key while all handlers hang, so that other members get them."""
+        while session.stream.is_open:
+            await asyncio.sleep(_PATIENCE / 2)
+            limit = time.monotonic() - _PATIENCE
+            own = [(task, number, it) for task, (its, number, it) in self._running.items() if its is session]
+            if sum(it.has_begun and it.began_at < limit and not task.done() for task, _, it in own) >= self._concurrency:
+                for task, number, it in own:
+                    if it.job.has_key and not it.has_begun and task.cancel():
+                        session.report(number, _RETURNED)
 
     def _phase_out(self, session: Session) -> None:
         """Lets a stream finish the work that has begun, before its token is revoked."""
@@ -220,7 +241,7 @@ class Worker:
         IS_IN_HANDLER.set(True)
         # A group sends messages ahead.
         async with slots:
-            await session.resolve_doubt()
+            await session.resolve_doubt(number)
             if not session.stream.is_open or (self._rules.is_group and (self._closing or session.obsolete.is_set())):
                 return
             if session.obsolete.is_set():
@@ -228,7 +249,7 @@ class Worker:
             result = Result.failure("the handler was cancelled")
             try:
                 if not job.delivery.is_cancelled:
-                    running.has_begun = True
+                    running.has_begun, running.began_at = True, time.monotonic()
                     with _tracing.continuing(job.delivery.headers):
                         result = job.succeeded(await self._call(running))
             except Exception as failure:

@@ -31,6 +31,9 @@ public interface RemoteSubscriber {
    */
   void sought(long seek);
 
+  /** Returns whether a member has handed a message back, and has finished none since. */
+  boolean isBlocked();
+
   /** Reports that a filter has found no further message up to this one. */
   void passed(long sequence);
 }

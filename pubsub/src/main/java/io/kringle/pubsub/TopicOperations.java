@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * The internal, callback-based API of topics: publish, subscribe, consumer groups and anycast. A
@@ -167,8 +168,13 @@ public interface TopicOperations {
       return false;
     }
 
-    /** Drops the {@link #waiting} messages, and returns them. */
-    default List<Long> withdraw() {
+    /** Whether the handler cannot begin a message, and has begun none for about a second. */
+    default boolean isBlocked() {
+      return false;
+    }
+
+    /** Drops the chosen {@link #waiting} messages, and returns them. */
+    default List<Long> withdraw(LongPredicate isChosen) {
       return List.of();
     }
 

@@ -52,6 +52,7 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
   private final CompletableFuture<Void> left = new CompletableFuture<>();
 
   private volatile boolean isStalled;
+  private volatile boolean isBlocked;
   private volatile int epoch;
   private volatile OptionalLong seek = OptionalLong.empty();
 
@@ -95,10 +96,11 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
 
   @Override
   public boolean apply(ItemReport report) {
+    isBlocked = report.isReturned();
     if (report.isCumulative()) {
       return unacknowledged.acknowledgeUpTo(report.number()) > 0;
     }
-    return report.isReturned()
+    return (report.isReturned() && options.group().isEmpty())
         || report
             .failure()
             .map(reason -> unacknowledged.fail(report.number(), reason))
@@ -140,6 +142,11 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
   @Override
   public boolean isStalled() {
     return isStalled;
+  }
+
+  @Override
+  public boolean isBlocked() {
+    return isBlocked;
   }
 
   /** Returns the options for the group, which leaves the timeouts to this class if it has them. */

@@ -64,8 +64,11 @@ public sealed interface ConsumerMessage extends Message {
     /** The maximum distance of a message that a group delivers from {@link #low}. */
     public static final int WINDOW = 1_024;
 
-    /** The maximum number of failed messages and parked keys that others can pass. */
+    /** The maximum number of failed messages without a key that others can pass. */
     public static final int MAX_ASIDE = 256;
+
+    /** The maximum number of parked keys. More would fill the members' time with retries. */
+    public static final int MAX_PARKED = 4_096;
 
     public CommittedOffset {
       Ranges.notNegative("an offset", low);
@@ -176,7 +179,7 @@ public sealed interface ConsumerMessage extends Message {
     public Parking {
       Ranges.notNegative("an offset", low);
       done = List.copyOf(Ranges.atMost("done", CommittedOffset.WINDOW, done));
-      keys = List.copyOf(Ranges.atMost("keys", CommittedOffset.MAX_ASIDE, keys));
+      keys = List.copyOf(Ranges.atMost("keys", CommittedOffset.MAX_PARKED, keys));
     }
   }
 
@@ -192,6 +195,18 @@ public sealed interface ConsumerMessage extends Message {
       Ranges.within("the first parked message", first.sequence(), 1, Ranges.MAX_NUMBER);
       Ranges.number("the last parked message", last);
       Ranges.number("count", count);
+    }
+
+    /** Returns a copy that takes a few dozen bytes. */
+    public ParkedKey withoutReason() {
+      FailedMessage bare =
+          new FailedMessage(
+              first.sequence(),
+              first.failures(),
+              Optional.empty(),
+              first.losses(),
+              first.isFinal());
+      return new ParkedKey(key, bare, last, count);
     }
 
     private long countFrom(long sequence) {

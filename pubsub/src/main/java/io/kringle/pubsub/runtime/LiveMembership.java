@@ -14,6 +14,7 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.Rejection;
 import io.kringle.pubsub.RemoteSubscriber;
 import io.kringle.pubsub.TopicOperations;
+import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.protocol.admin.TopicIndex;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * Delivers an application's share of the messages of a consumer group. The member rejoins after a
@@ -199,14 +201,27 @@ final class LiveMembership extends LiveConsumer implements GroupMembership {
 
     @Override
     public boolean isStuck() {
-      long limit = calls.nanos() - options.ackTimeout().toNanos();
+      return areAllBusyFor(options.ackTimeout());
+    }
+
+    @Override
+    public boolean isBlocked() {
+      return handler instanceof RemoteSubscriber remote
+          ? remote.isBlocked()
+          : areAllBusyFor(TopicsConfig.BEAT);
+    }
+
+    private boolean areAllBusyFor(Duration time) {
+      long limit = calls.nanos() - time.toNanos();
       return running.values().stream().filter(began -> began - limit < 0).count()
           >= options.parallelism();
     }
 
     @Override
-    public List<Long> withdraw() {
-      return waiting().stream().filter(sequence -> waiting.remove(sequence) != null).toList();
+    public List<Long> withdraw(LongPredicate isChosen) {
+      return waiting().stream()
+          .filter(sequence -> isChosen.test(sequence) && waiting.remove(sequence) != null)
+          .toList();
     }
 
     @Override

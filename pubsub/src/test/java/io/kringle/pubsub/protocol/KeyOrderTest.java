@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.GroupOptions;
 import io.kringle.Headers;
+import io.kringle.SubscribeOptions;
 import io.kringle.common.Bytes;
 import io.kringle.node.spi.Envelope;
 import io.kringle.pubsub.GroupName;
@@ -136,6 +137,25 @@ final class KeyOrderTest {
 
     published.keySet().forEach(this::assertHandledOnceInOrder);
     assertThat(workers).hasSize(3);
+  }
+
+  @Test
+  void hundredsOfFailingKeysHoldUpNoOtherAndCatchUpAfterAFailover() {
+    cluster = Cluster.real(1, 4);
+    fails = key -> key.startsWith("stuck/");
+    IntStream.range(0, 1_600).forEach(i -> publish("stuck/" + i % 400, 1));
+    publish("other", 3);
+
+    GroupOptions patient = OPTIONS.concurrency(256).retryDelay(Duration.ofSeconds(10));
+    join(2, patient.from(new SubscribeOptions.Start.Oldest()), _ -> {});
+    cluster.run(5);
+    assertHandledOnceInOrder("other");
+
+    cluster.simulation.kill(cluster.ownerOf(GROUP.id()).peer.id());
+    cluster.run(20);
+    fails = _ -> false;
+    cluster.run(180);
+    published.keySet().forEach(this::assertHandledInOrder);
   }
 
   @Test

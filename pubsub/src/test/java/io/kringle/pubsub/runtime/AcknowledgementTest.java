@@ -3,6 +3,7 @@ package io.kringle.pubsub.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.GroupOptions;
+import io.kringle.Headers;
 import io.kringle.Kringle;
 import io.kringle.KringleTopics;
 import io.kringle.SubscribeOptions;
@@ -98,6 +99,24 @@ final class AcknowledgementTest {
     ring.run(Duration.ofSeconds(5));
 
     assertThat(calls).containsExactly(1L, 2L, 2L, 2L, 3L, 4L);
+  }
+
+  @Test
+  void hangingHandlerHoldsUpNoOtherKey() {
+    TopicHandler hangs = _ -> client.clock().sleep(Duration.ofDays(1));
+    get(topics.join(TOPIC, "billing", hangs, GroupOptions.DEFAULT));
+    ring.run(Duration.ofSeconds(10));
+    LongStream.rangeClosed(1, 20)
+        .forEach(key -> get(topics.publish(TOPIC, new byte[1], Headers.orderingKey("" + key))));
+
+    List<TopicMessage> handled = new ArrayList<>();
+    get(topics.join(TOPIC, "billing", handled::add, GroupOptions.DEFAULT));
+    ring.run(Duration.ofSeconds(3));
+
+    assertThat(handled)
+        .map(TopicMessage::sequence)
+        .containsExactlyInAnyOrderElementsOf(numbers(2, 20));
+    assertThat(handled).map(TopicMessage::delivery).containsOnly(1);
   }
 
   @Test

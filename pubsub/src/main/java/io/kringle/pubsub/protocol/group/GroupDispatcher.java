@@ -415,7 +415,13 @@ public final class GroupDispatcher implements RelaySubscriber {
 
   private void delay(Pending message, Duration delay) {
     message.notBefore = context.world().now() + delay.toNanos();
-    service.after(delay, this::dispatch);
+    pending.setPaused(message, message.failures > 0);
+    service.after(
+        delay,
+        () -> {
+          pending.setPaused(message, false);
+          dispatch();
+        });
   }
 
   /**
@@ -495,7 +501,7 @@ public final class GroupDispatcher implements RelaySubscriber {
               new LastFailure(
                   context.world().wallClock(),
                   "",
-                  "its last member had a higher maximum of attempts, and gave no reason"));
+                  "the group has not stored why its last attempt failed"));
       deadLetters
           .add(numbered, epochs, message.failures, last)
           .start(

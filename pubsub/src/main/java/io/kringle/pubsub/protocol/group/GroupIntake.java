@@ -3,7 +3,6 @@ package io.kringle.pubsub.protocol.group;
 import io.kringle.common.Async;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.pubsub.protocol.group.KeyOrder.Line;
 import io.kringle.pubsub.protocol.group.PendingMessages.Pending;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerName;
@@ -28,6 +27,7 @@ final class GroupIntake {
   private final PendingMessages pending;
   private final GapNotices gaps;
   private final OrderingKeys keys;
+  private final KeyScan scan;
   private final Runnable onChange;
 
   /** Bounded by the window of the group's subscription. */
@@ -67,7 +67,8 @@ final class GroupIntake {
     this.gaps = gaps;
     this.onChange = onChange;
     this.keys = new OrderingKeys(context.keys(), topic);
-    this.order = new KeyOrder(progress, pending, this::scan);
+    this.order = new KeyOrder(progress, pending, this::startScan);
+    this.scan = new KeyScan(service, order, keys, gaps, this::page, onChange);
   }
 
   /** Adds the subscription's next message, until {@link #admit}. */
@@ -119,31 +120,8 @@ final class GroupIntake {
         });
   }
 
-  private void scan(Line line) {
-    new KeyScan(order, keys, this::page)
-        .advance(line)
-        .start(result -> {
-          if (!order.contains(line)) {
-            return;
-          }
-          if (!(result instanceof Result.Ok<Long> lost)) {
-            service.after(RETRY_DELAY, () -> scan(line));
-            return;
-          }
-          long end = line.scanned + lost.value();
-          if (lost.value() > 0) {
-            gaps.add(line.scanned + 1, lost.value(), () -> scanned(line, end));
-            onChange.run();
-          } else {
-            scanned(line, end);
-          }
-        });
-  }
-
-  private void scanned(Line line, long end) {
-    line.scanned = end;
-    order.proceed(line);
-    onChange.run();
+  private void startScan() {
+    scan.start();
   }
 
   /** A page of a later epoch has other messages, and is about to end the dispatcher. */

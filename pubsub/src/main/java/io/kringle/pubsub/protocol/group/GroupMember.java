@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -441,10 +442,15 @@ final class GroupMember implements Membership {
     reportedFailures.clear();
     reportedFailures.addAll(returned);
     reasons.keySet().stream().skip(MemberReport.MAX_REASONS).forEach(reportedFailures::remove);
-    boolean isStuck = handler.isStuck();
+    int capacity = Math.max(options.concurrency(), options.parallelism());
     // A message that was accepted before the leave may have reached the closed handler only since.
-    if (isStuck || isLeaving) {
+    if (handler.isStuck() || isLeaving) {
       withdraw();
+      capacity = 0;
+    } else if (handler.isBlocked()) {
+      // A handler that hangs must hold up no other key.
+      withdraw(this::hasKey);
+      capacity = Math.clamp(inFlight.size(), 1, capacity);
     }
     List<Long> busyKeys = busyKeys();
     MemberReport report =
@@ -456,7 +462,7 @@ final class GroupMember implements Membership {
             ++reports,
             StartNumbers.of(options.from()),
             replaces,
-            isStuck || isLeaving ? 0 : Math.max(options.concurrency(), options.parallelism()),
+            capacity,
             options.ackTimeout().toMillis(),
             isLeaving && inFlight.isEmpty() && busyKeys.isEmpty(),
             epochs.current(),
@@ -479,17 +485,24 @@ final class GroupMember implements Membership {
 
   /** Another member may have gone on with the key of a message that still waits here. */
   private void withdrawRevoked(MemberReport report) {
-    if (report.delayed().stream()
-        .map(inFlight::get)
-        .anyMatch(each -> each != null && each.hasKey())) {
+    if (report.delayed().stream().anyMatch(this::hasKey)) {
       withdraw();
       reportSoon();
     }
   }
 
+  private boolean hasKey(long sequence) {
+    Delivery delivery = inFlight.get(sequence);
+    return delivery == null ? inherited.containsKey(sequence) : delivery.hasKey();
+  }
+
   /** Gives back the messages that the handler has not begun. */
   private void withdraw() {
-    for (long sequence : handler.withdraw()) {
+    withdraw(_ -> true);
+  }
+
+  private void withdraw(LongPredicate isChosen) {
+    for (long sequence : handler.withdraw(isChosen)) {
       inherited.remove(sequence);
       if (inFlight.remove(sequence) != null) {
         declined.add(sequence);

@@ -90,7 +90,17 @@ final class GroupProgress {
   private CommittedOffset offset(boolean isQuiet) {
     return new CommittedOffset(low, List.copyOf(done), List.copyOf(aside.values()), isQuiet, epoch)
         .following(seek, keyPrefix)
-        .with(parked());
+        .with(storable());
+  }
+
+  /** Leaves out the reasons for dead letters that the stored item has no room for. */
+  private List<ParkedKey> storable() {
+    List<ParkedKey> keys = new ArrayList<>(parked.size());
+    int room = CommittedOffset.MAX_ASIDE - aside.size();
+    for (ParkedKey key : parked.values()) {
+      keys.add(key.first().last().isEmpty() || --room >= 0 ? key : key.withoutReason());
+    }
+    return keys;
   }
 
   /** Starts a new group after a message. */
@@ -177,7 +187,8 @@ final class GroupProgress {
    */
   boolean setAside(FailedMessage message) {
     long sequence = message.sequence();
-    if (isDone(sequence) || !hasRoomAside() && !aside.containsKey(sequence)) {
+    if (isDone(sequence)
+        || aside.size() >= CommittedOffset.MAX_ASIDE && !aside.containsKey(sequence)) {
       return false;
     }
     aside.put(sequence, message);
@@ -186,8 +197,8 @@ final class GroupProgress {
     return true;
   }
 
-  boolean hasRoomAside() {
-    return aside.size() + parked.size() < CommittedOffset.MAX_ASIDE;
+  int parkedCount() {
+    return parked.size();
   }
 
   /** Returns whether a message can be marked as {@link #done}. */
@@ -312,7 +323,8 @@ final class GroupProgress {
     Invariant.holds(written <= low, "a group's stored offset is ahead of its work", written, low);
     boolean fits =
         done.size() <= CommittedOffset.WINDOW
-            && aside.size() + parked.size() <= CommittedOffset.MAX_ASIDE;
+            && aside.size() <= CommittedOffset.MAX_ASIDE
+            && parked.size() <= CommittedOffset.MAX_PARKED;
     Invariant.holds(fits, "a group's offset lists too many messages", done, aside);
   }
 }

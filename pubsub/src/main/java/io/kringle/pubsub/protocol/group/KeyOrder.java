@@ -1,18 +1,22 @@
 package io.kringle.pubsub.protocol.group;
 
 import io.kringle.common.Invariant;
+import io.kringle.pubsub.messages.ConsumerMessage.CommittedOffset;
 import io.kringle.pubsub.messages.ConsumerMessage.FailedMessage;
 import io.kringle.pubsub.messages.ConsumerMessage.ParkedKey;
 import io.kringle.pubsub.protocol.group.PendingMessages.Pending;
 import io.kringle.replication.Ledgers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +34,14 @@ final class KeyOrder {
   /** The most messages that a parked key keeps in memory. */
   static final int MAX_LOADED = 16;
 
+  /** The parked keys share this many, so each of thousands loads only two. */
+  private static final int SHARED_LOADED = 2 * CommittedOffset.MAX_PARKED;
+
   private final GroupProgress progress;
   private final PendingMessages pending;
-  private final Consumer<Line> scan;
+  private final Runnable scan;
   private final Map<Long, Line> lines = new LinkedHashMap<>();
+  private final Set<Line> starved = new LinkedHashSet<>();
 
   /** The unacknowledged messages of one key. */
   static final class Line {
@@ -54,14 +62,6 @@ final class KeyOrder {
       this.key = key;
     }
 
-    boolean isEmpty() {
-      return loaded.isEmpty();
-    }
-
-    boolean isFull() {
-      return loaded.size() >= MAX_LOADED;
-    }
-
     private @Nullable FailedMessage earlier(long sequence) {
       return restored != null && restored.sequence() == sequence ? restored : null;
     }
@@ -74,8 +74,10 @@ final class KeyOrder {
     }
   }
 
-  /** Creates the order of a group; {@code scan} gets each line that must load its next messages. */
-  KeyOrder(GroupProgress progress, PendingMessages pending, Consumer<Line> scan) {
+  /**
+   * Creates the order of a group; {@code scan} runs when a line is {@linkplain #starved starved}.
+   */
+  KeyOrder(GroupProgress progress, PendingMessages pending, Runnable scan) {
     this.progress = progress;
     this.pending = pending;
     this.scan = scan;
@@ -100,7 +102,7 @@ final class KeyOrder {
    */
   void add(Ledgers.Item item, long key, Runnable release) {
     Line line = lines.computeIfAbsent(key, Line::new);
-    boolean isLoaded = !line.isParked || (line.scanned >= line.last && !line.isFull());
+    boolean isLoaded = !line.isParked || (line.scanned >= line.last && !isFull(line));
     line.last = item.sequence();
     line.count++;
     if (line.isParked) {
@@ -115,8 +117,54 @@ final class KeyOrder {
     }
   }
 
+  private int quota() {
+    return Math.min(MAX_LOADED, SHARED_LOADED / Math.max(1, progress.parkedCount()));
+  }
+
+  private boolean isFull(Line line) {
+    return line.loaded.size() >= quota();
+  }
+
+  /** Returns the parked lines that have further messages, but none in memory. */
+  Collection<Line> starved() {
+    return Collections.unmodifiableSet(starved);
+  }
+
+  /** Lets each parked line take its next messages from these, which follow a number. */
+  void offer(long after, List<KeyScan.Keyed> messages) {
+    long end = messages.isEmpty() ? after : messages.getLast().item().sequence();
+    Map<Long, Line> takers = new LinkedHashMap<>();
+    for (Line line : lines.values()) {
+      if (line.scanned >= after && line.scanned < Math.min(end, line.last)) {
+        takers.put(line.key, line);
+      }
+    }
+    List<Line> waiting = takers.values().stream().filter(starved::contains).toList();
+    for (KeyScan.Keyed message : messages) {
+      Line line = takers.get(message.key());
+      long sequence = message.item().sequence();
+      if (line != null && sequence > line.scanned && sequence <= line.last) {
+        if (isFull(line)) {
+          takers.remove(line.key);
+        } else {
+          loadParked(line, message.item());
+        }
+      }
+    }
+    takers.values().forEach(line -> line.scanned = Math.min(end, line.last));
+    waiting.forEach(this::proceed);
+  }
+
+  /** Lets a starved line pass the messages up to a number, which the topic no longer has. */
+  void skip(Line line, long upTo) {
+    if (starved.contains(line)) {
+      line.scanned = Math.clamp(upTo, line.scanned, line.last);
+      proceed(line);
+    }
+  }
+
   /** Adds a message that the offset has passed, and that follows those of its line. */
-  void loadParked(Line line, Ledgers.Item item) {
+  private void loadParked(Line line, Ledgers.Item item) {
     Pending message = pending.add(item, line.key, () -> {}, line.earlier(item.sequence()));
     message.isParked = true;
     pending.setAside(message);
@@ -139,7 +187,8 @@ final class KeyOrder {
   }
 
   /** Goes on with the first message of a line, after that has changed. */
-  void proceed(Line line) {
+  private void proceed(Line line) {
+    starved.remove(line);
     if (line.loaded.isEmpty() && line.scanned >= line.last) {
       lines.remove(line.key);
       if (line.isParked) {
@@ -149,7 +198,8 @@ final class KeyOrder {
     }
     store(line);
     if (line.loaded.isEmpty()) {
-      scan.accept(line);
+      starved.add(line);
+      scan.run();
     } else {
       pending.unblock(line.loaded.getFirst());
     }
@@ -169,13 +219,13 @@ final class KeyOrder {
   }
 
   private void park(Line line) {
-    if (line.isParked || !progress.hasRoomAside()) {
+    if (line.isParked || progress.parkedCount() >= CommittedOffset.MAX_PARKED) {
       store(line);
       return;
     }
     line.isParked = true;
     List<Pending> all = new ArrayList<>(line.loaded);
-    while (line.loaded.size() > MAX_LOADED) {
+    while (line.loaded.size() > quota()) {
       line.loaded.removeLast();
     }
     line.scanned = line.loaded.getLast().sequence;
@@ -201,13 +251,9 @@ final class KeyOrder {
     }
   }
 
-  /** Returns false once the group has ended. */
-  boolean contains(Line line) {
-    return line.equals(lines.get(line.key));
-  }
-
   void clear() {
     lines.clear();
+    starved.clear();
   }
 
   void checkInvariants() {

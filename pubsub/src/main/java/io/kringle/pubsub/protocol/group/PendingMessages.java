@@ -32,8 +32,7 @@ final class PendingMessages {
   private final TreeMap<Long, Pending> messages = new TreeMap<>();
 
   /**
-   * Those that neither a member holds nor their key blocks, so that dispatching need not pass the
-   * ones in flight.
+   * Those that no member holds and nothing blocks, so that dispatching need not pass the others.
    */
   private final TreeMap<Long, Pending> unheld = new TreeMap<>();
 
@@ -48,6 +47,9 @@ final class PendingMessages {
 
     /** Whether an earlier message of its key is unacknowledged. */
     private boolean isBlocked;
+
+    /** Whether it waits for its next attempt. */
+    private boolean isPaused;
 
     /** Whether the offset has passed it with its key. */
     boolean isParked;
@@ -152,7 +154,7 @@ final class PendingMessages {
 
   private void setHolder(Pending message, @Nullable Member holder) {
     message.holder = holder;
-    if (holder == null && !message.isBlocked) {
+    if (holder == null && !message.isBlocked && !message.isPaused) {
       unheld.put(message.sequence, message);
     } else {
       unheld.remove(message.sequence);
@@ -197,6 +199,13 @@ final class PendingMessages {
     put(message);
     setPayload(message, item.payload(), item.time());
     return message;
+  }
+
+  void setPaused(Pending message, boolean isPaused) {
+    if (contains(message)) {
+      message.isPaused = isPaused;
+      setHolder(message, message.holder);
+    }
   }
 
   void unblock(Pending message) {
@@ -275,7 +284,8 @@ final class PendingMessages {
       boolean isHeld = message.holder == null || message.holder.inFlight.containsKey(sequence);
       Invariant.holds(isHeld, "the member of a pending message does not hold it", sequence);
       Invariant.holds(
-          (message.isHeld() || message.isBlocked) != unheld.containsKey(sequence),
+          (message.isHeld() || message.isBlocked || message.isPaused)
+              != unheld.containsKey(sequence),
           "the list of unheld messages is wrong",
           sequence);
     }
