@@ -35,6 +35,11 @@
       <groupId>io.kringle</groupId>
       <artifactId>kringle-routing</artifactId>
     </dependency>
+    <!-- A leader finds the fields of secondary indexes in the values that it writes. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

@@ -91,6 +91,51 @@ def transactions_keep_the_sum_of_transfers(t):
     equal([accounts.get("ann"), accounts.get("bob")], [96, 4])
 
 
+def transactions_publish_and_enqueue_exactly_if_they_commit(t):
+    orders, events, mails = t.ring.map(t.name), t.ring.topic(t.name), t.ring.queue(t.name)
+    published, mailed = queue.Queue(), queue.Queue()
+    events.consume("g", lambda message: published.put((message.ordering_key, message.value)))
+    mails.work(lambda task: mailed.put(task.value))
+
+    def abort(transaction):
+        transaction.publish(events, "never")
+        raise HandlerFailure("ServiceError", "changed-my-mind")
+
+    def advance(transaction):
+        step = (transaction.get(orders, "17") or 0) + 1
+        transaction.put(orders, "17", step)
+        transaction.publish(events, step, ordering_key="ø17")
+        transaction.enqueue(mails, step, lane="ann", delay=seconds(0.1))
+
+    with raises("ServiceError"):
+        t.ring.transaction(abort)
+    together(4, lambda _: t.ring.transaction(advance, timeout=seconds(60)))
+    equal([published.get(timeout=TIMEOUT) for _ in range(4)], [("ø17", step) for step in range(1, 5)])
+    equal(sorted(mailed.get(timeout=TIMEOUT) for _ in range(4)), [1, 2, 3, 4])
+
+
+def indexes_find_records_a_page_at_a_time(t):
+    scores = t.ring.map(t.name)
+    for key, score in {"a": 9, "b": 10, "c": 2**60 + 1, "d": 2**60, "e": "high"}.items():
+        scores.put(key, {"score": score})
+    scores.index("best", {"score": "number"})
+    await_true(lambda: scores.indexes()[0]["mismatches"] == 1, "the index to be built")
+
+    first = scores.query("best", descending=True, limit=3)
+    equal([record["key"] for record in first["records"]], ["c", "d", "b"])
+    rest = scores.query("best", descending=True, after=first["next"])
+    equal([(record["key"], record["value"]) for record in rest["records"]], [("a", {"score": 9})])
+    equal(scores.count_matches("best", at_least=10, less_than=2**60 + 1), 2)
+    equal(scores.mismatches("best"), [{"key": "e", "reason": "score is not a number"}])
+    with raises("InvalidError"):
+        scores.query("best", at_least="ten")
+    with raises("InvalidError"):
+        scores.index("best", {"score": "text"})
+    equal([scores.drop_index("best"), scores.drop_index("best")], [True, False])
+    with raises("NotFoundError"):
+        scores.query("best")
+
+
 def watches_resume_with_the_deletes_that_they_missed(t):
     relay, ring = t.relayed()
     writer = t.ring.map(t.name)

@@ -30,6 +30,10 @@ def compressible(kilobytes: int) -> str:
     return ''.join(f'{number:.<1000}' for number in range(kilobytes))
 
 
+def stated_format(ring: Ring) -> int:
+    return int(json.loads((ring.nodes[0].data / 'identity.json').read_text())['format'])
+
+
 def check_remaining(millis: int, days: int, what: str) -> None:
     check((days - 1) * DAY_MILLIS < millis <= days * DAY_MILLIS, f'{what} of {days} days is now {millis} ms')
 
@@ -41,6 +45,8 @@ def text_of(payload: str | Json) -> str:
 
 class Kind:
     """One kind of data. Its names start with self.name, and self.saved has what the ring chose for it, as JSON."""
+
+    FIRST_FORMAT = 1
 
     def __init__(self, data: 'StoredData', saved: Json) -> None:
         self.ring = data.ring
@@ -542,10 +548,65 @@ class Cache(Kind):
                     'the totals of the caches')
 
 
+class Index(Kind):
+    FIRST_FORMAT = 6
+
+    def create(self, build: Build) -> None:
+        self.put('before', 10)
+        fields = {'fields': [{'path': 'score', 'type': 'number'}]}
+        self.call('PUT', f'/v1/indexes/{self.name}-scores/best', json.dumps(fields))
+        self.put('after', [9, 11])
+        self.put('mismatch', 'high')
+
+    def put(self, key: str, score: object) -> None:
+        self.call('PUT', f'/v1/kv/{self.name}-scores/{key}', json.dumps({'score': score}))
+
+    def check_best(self, keys: list[str]) -> None:
+        page = self.call('POST', f'/v1/indexes/{self.name}-scores/best/query', '{"descending": true}').json()
+        check_equal([record['key'].partition('/')[2] for record in page['records']], keys, 'the best scores')
+
+    def verify(self, build: Build) -> None:
+        self.check_best(['after', 'before'])
+        found = self.get(f'/v1/indexes/{self.name}-scores/best/mismatches')['mismatches']
+        check_equal([each['key'] for each in found], ['mismatch'], 'the mismatches')
+
+    def resume(self, build: Build) -> None:
+        self.put('mismatch', 12)
+        self.put('after', 1)
+        self.check_best(['mismatch', 'before', 'after'])
+
+
+class WaitingEffects(TopicKind):
+    """The messages of committed transactions wait for a full topic."""
+
+    FIRST_FORMAT = 6
+
+    def create(self, build: Build) -> None:
+        topic = f'{self.name}-effects'
+        self.publish(topic, 1, '1')
+        self.read(topic, 'durable=idle&from=oldest&acknowledge', 1)
+        await_true(lambda: self.status(topic)['durables'], 'the durable subscription to be stored')
+        self.call('PUT', f'/v1/topics/{topic}/retention?backlog-bytes=1')
+        for number in range(2, 7):
+            operations = [{'put': f'{topic}/{number}', 'value': ''}, {'put': f'{topic}/shared', 'value': ''},
+                          {'publish': topic, 'value': str(number)}]
+            self.call('POST', '/v1/transactions', json.dumps({'then': operations}))
+
+    def verify(self, build: Build) -> None:
+        check(self.status(f'{self.name}-effects')['lastSequence'] < 6, 'no effect waits')
+
+    def resume(self, build: Build) -> None:
+        topic = f'{self.name}-effects'
+        self.call('PUT', f'/v1/topics/{topic}/retention?backlog-bytes={1 << 30}')
+        check_equal(self.read(topic, 'from=oldest', 6), {n: str(n) for n in range(1, 7)}, 'the effects')
+        check_equal(self.status(topic)['lastSequence'], 6, 'the number of messages')
+
+
 KINDS: dict[str, type[Kind]] = {
     'records': Records, 'expiry': Expiry, 'transaction': Transaction, 'messages': Messages, 'consumers': Consumers,
     'dead letter': DeadLetter, 'tasks': Tasks, 'schedules': Schedules, 'leases': Leases, 'entity': Entity,
-    'service call': ServiceCall, 'saga': Saga, 'tokens': Tokens, 'blobs': Blobs, 'cache': Cache}
+    'service call': ServiceCall, 'saga': Saga, 'tokens': Tokens, 'blobs': Blobs, 'cache': Cache,
+    'index': Index, 'waiting effects': WaitingEffects}
 
 
 class StoredData:
@@ -568,6 +629,9 @@ class StoredData:
         return restored
 
     def create(self, build: Build) -> None:
+        for name, kind in KINDS.items():
+            if kind.FIRST_FORMAT > stated_format(self.ring):
+                del self.expected[name]
         self.for_each_kind(lambda kind: kind.create(build))
 
     def verify(self, build: Build) -> None:

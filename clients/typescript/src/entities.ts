@@ -4,6 +4,7 @@ import type { SendOptions, WorkOptions } from "./options.js";
 import { checkName, keyed, message, millis, once, query, segment } from "./request.js";
 import { encodeReply, expectedError } from "./services.js";
 import type { Result } from "./session.js";
+import { type TaskOptions, taskParameters } from "./tasks.js";
 import type { Transport } from "./transport.js";
 import { Delivery, type Handler, type Job, Worker } from "./workers.js";
 
@@ -55,8 +56,9 @@ export class Command<S, C> extends Delivery<C> {
   }
 
   /** Adds a task to a queue, which is the way to have a side effect. */
-  enqueue(queue: string, task: unknown): void {
-    (this.#outbox.tasks ??= []).push({ queue, task: asContent(encode(json, task)) });
+  enqueue(queue: string, task: unknown, options?: TaskOptions): void {
+    const content = asContent(encode(json, task));
+    (this.#outbox.tasks ??= []).push({ queue, task: content, options: options && taskParameters(options) });
   }
 
   /** Publishes a message. */

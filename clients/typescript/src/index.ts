@@ -5,12 +5,13 @@ export { bytes, type Codec, json, text } from "./codec.js";
 export { Decimal } from "./decimal.js";
 export type { Command, Entities, EntityCodecs } from "./entities.js";
 export * from "./errors.js";
+export type { Conditions, FieldType, FieldValue, IndexStatus, Mismatch, QueryOptions } from "./indexes.js";
 export type { Lease, LeaseOptions } from "./leases.js";
 export type * from "./options.js";
 export { DELETE } from "./records.js";
-export type { DeleteOptions, ExpiringOptions, PutOptions, Records, StoredRecord } from "./records.js";
+export type { DeleteOptions, ExpiringOptions, Page, PutOptions, Records, StoredRecord } from "./records.js";
 export type { Call, CallOptions, HostOptions, Service } from "./services.js";
-export type { EnqueueOptions, Queue, Task, TaskStatus } from "./tasks.js";
+export type { EnqueueOptions, Queue, Task, TaskOptions, TaskStatus } from "./tasks.js";
 export type {
   AnycastOptions,
   ConsumeOptions,

@@ -1,6 +1,15 @@
 import { bytes, type Codec, type Content, contentOf, decode, encodeChange } from "./codec.js";
 import { StaleReadError, untilNoConflict } from "./conflicts.js";
 import { CodecError, ConflictError, InvalidError } from "./errors.js";
+import {
+  type Conditions,
+  type FieldType,
+  type IndexStatus,
+  type Mismatch,
+  queryBody,
+  type QueryOptions,
+} from "./indexes.js";
+import { stringify } from "./json.js";
 import type { Options, WriteOptions } from "./options.js";
 import {
   checkName,
@@ -13,12 +22,16 @@ import {
   read,
   type Request,
   type Response,
+  segment,
   write,
 } from "./request.js";
 import type { Transport } from "./transport.js";
 import { Watch } from "./watches.js";
 
 const PAGE = 500;
+const DECLARATION_WAIT = 3000;
+
+type Listed = Content & { key: string; version: Long };
 
 /** Makes {@link Records.update} delete the record. */
 export const DELETE = Symbol("delete");
@@ -28,6 +41,13 @@ export interface StoredRecord<T> {
   readonly key: string;
   readonly value: T;
   readonly version: bigint;
+}
+
+/** One page of a query. */
+export interface Page<T> {
+  readonly records: StoredRecord<T>[];
+  /** The cursor of the next page; undefined after the last. */
+  readonly next: string | undefined;
 }
 
 /** A write that may set an expiry. */
@@ -149,10 +169,7 @@ export class Records<T> {
 
   /** Yields the records with a prefix, by their UTF-8 bytes. It is no snapshot; the timeout is per page. */
   async *scan(prefix = "", options?: Options): AsyncGenerator<StoredRecord<T>, void> {
-    for await (const each of this.#list<Content & { key: string; version: Long }>("kv", "records", prefix, options)) {
-      const key = each.key.slice(this.#prefix.length);
-      yield { key, version: BigInt(each.version), value: decode(this.codec, contentOf(each)) };
-    }
+    for await (const each of this.#list<Listed>("kv", "records", prefix, options)) yield this.#record(each);
   }
 
   /** Like {@link scan}, without reading the values. */
@@ -160,6 +177,57 @@ export class Records<T> {
     for await (const key of this.#list<string>("kv:keys", "keys", prefix, options)) {
       yield key.slice(this.#prefix.length);
     }
+  }
+
+  /**
+   * Declares an index over up to four JSON fields, in order, and returns whether it is complete. The servers then keep
+   * it for all writers, and go on building it if the map is large. Declaring it again changes nothing; other fields
+   * throw an InvalidError. A path such as `address.city` names a nested field.
+   *
+   * @example
+   * await orders.index("by-customer", { customer: "text", placedAt: "time" });
+   * const newest = await orders.query("by-customer", { equal: ["ann"], descending: true, limit: 20 });
+   */
+  async index(name: string, fields: Readonly<Record<string, FieldType>>, options: Options = {}): Promise<boolean> {
+    const body = Buffer.from(stringify({ fields: Object.entries(fields).map(([path, type]) => ({ path, type })) }));
+    const request = { ...write("PUT", this.#indexPath(name), body, options), isRepeatable: true };
+    return (await this.#transport.send({ ...request, hold: DECLARATION_WAIT })).json<{ complete: boolean }>().complete;
+  }
+
+  /** Removes an index, and returns whether it existed. */
+  async dropIndex(name: string, options: Options = {}): Promise<boolean> {
+    const request = write("DELETE", this.#indexPath(name), undefined, options);
+    return !!(await this.#transport.find({ ...request, isRepeatable: true }));
+  }
+
+  /** Lists the indexes of this map. */
+  async indexes(options?: Options): Promise<IndexStatus[]> {
+    const response = await this.#transport.send(read("/v1/indexes" + query({ map: this.#map() }), options));
+    const { indexes } = response.json<{ indexes: (IndexStatus & { complete: boolean })[] }>();
+    return indexes.map(({ name, fields, complete: isComplete, examined, mismatches }) => {
+      return { name, fields, isComplete, examined, mismatches };
+    });
+  }
+
+  /**
+   * Returns one page of the records that an index selects. It reflects every write that was acknowledged before the
+   * call. Throws a NotFoundError for an unknown index, and an UnavailableError with the progress for an incomplete one.
+   */
+  async query(index: string, options: QueryOptions = {}): Promise<Page<T>> {
+    const response = await this.#transport.send(this.#query(index, options, false));
+    const { records, next } = response.json<{ records: Listed[]; next?: string }>();
+    return { records: records.map((each) => this.#record(each)), next };
+  }
+
+  /** Counts the records that {@link query} selects. Millions of them need a longer timeout. */
+  async countMatches(index: string, options: Conditions = {}): Promise<number> {
+    const request = { ...this.#query(index, options, true), hold: this.#transport.timeoutOf(options) };
+    return (await this.#transport.send(request)).json<{ count: number }>().count;
+  }
+
+  /** Yields the records that are stored, but that an index cannot hold. The timeout is per page. */
+  async *mismatches(index: string, options?: Options): AsyncGenerator<Mismatch, void> {
+    yield* this.#pages<Mismatch>(`${this.#indexPath(index)}/mismatches`, "mismatches", {}, options);
   }
 
   /** Returns the current state of a key, and then its changes, until the signal aborts. */
@@ -194,6 +262,25 @@ export class Records<T> {
     return keyed("/v1/" + route, this.nameOf(key), parameters);
   }
 
+  #record(listed: Listed): StoredRecord<T> {
+    const key = listed.key.slice(this.#prefix.length);
+    return { key, version: BigInt(listed.version), value: decode(this.codec, contentOf(listed)) };
+  }
+
+  #map(): string {
+    if (!this.#prefix) throw new InvalidError("an index belongs to a map: use ring.map(name) instead of ring.store");
+    return this.#prefix.slice(0, -1);
+  }
+
+  #indexPath(index: string): string {
+    return `/v1/indexes/${segment(this.#map())}/${segment(index)}`;
+  }
+
+  #query(index: string, options: QueryOptions, counts: boolean): Request {
+    const request = write("POST", `${this.#indexPath(index)}/query`, queryBody(options, counts), options);
+    return { ...request, isRead: true, isRepeatable: true };
+  }
+
   async #replace(
     key: string,
     old: Response | undefined,
@@ -212,10 +299,14 @@ export class Records<T> {
     }
   }
 
-  async *#list<I>(route: string, field: string, prefix: string, options?: Options): AsyncGenerator<I> {
+  #list<I>(route: string, field: string, prefix: string, options?: Options): AsyncGenerator<I> {
+    return this.#pages<I>(`/v1/${route}`, field, { prefix: this.nameOf(prefix), limit: PAGE }, options);
+  }
+
+  async *#pages<I>(route: string, field: string, fixed: Query, options?: Options): AsyncGenerator<I> {
     let after: string | undefined;
     do {
-      const path = `/v1/${route}` + query({ prefix: this.nameOf(prefix), limit: PAGE, after });
+      const path = route + query({ ...fixed, after });
       const page = (await this.#transport.send(read(path, options))).json<Record<string, I[]> & { next?: string }>();
       yield* page[field] ?? [];
       after = page.next;

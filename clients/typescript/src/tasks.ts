@@ -1,4 +1,4 @@
-import { type Codec, type Content, contentOf, encode, json, reasonOf } from "./codec.js";
+import { asContent, type Codec, type Content, contentOf, encode, json, reasonOf } from "./codec.js";
 import { NonRetryableError, RetryAfterError } from "./errors.js";
 import type { Event } from "./events.js";
 import type { Options, SendOptions, WorkOptions } from "./options.js";
@@ -9,8 +9,8 @@ import { Delivery, type Handler, type Job, Worker } from "./workers.js";
 
 const MAX_RESULT_BYTES = 64 << 10;
 
-/** What `enqueue` takes. The tasks guide describes all options, whose durations are milliseconds here. */
-export interface EnqueueOptions extends SendOptions {
+/** The options of a task. The tasks guide describes them all; their durations are milliseconds here. */
+export interface TaskOptions {
   delay?: number;
   /** If a task with this key exists, `enqueue` returns its id instead. */
   unique?: string;
@@ -22,6 +22,25 @@ export interface EnqueueOptions extends SendOptions {
   attemptTimeout?: number;
   expireAfter?: number;
   retryDelay?: number;
+}
+
+/** What `enqueue` takes. */
+export interface EnqueueOptions extends SendOptions, TaskOptions {}
+
+/** @internal Returns the options that are given, as the HTTP API names them. */
+export function taskParameters(options: TaskOptions): Record<string, string> {
+  const all = Object.entries({
+    in: duration(options.delay),
+    unique: options.unique,
+    lane: options.lane,
+    tenant: options.tenant,
+    priority: options.priority,
+    "max-attempts": options.maxAttempts,
+    timeout: duration(options.attemptTimeout),
+    "expire-after": duration(options.expireAfter),
+    "retry-delay": duration(options.retryDelay),
+  });
+  return Object.fromEntries(all.filter(([, value]) => value !== undefined).map(([name, value]) => [name, `${value}`]));
 }
 
 /** The state of a task. */
@@ -84,6 +103,7 @@ export class Task<T> extends Delivery<T> {
  * await mail.work((task) => send(task.value), { concurrency: 8 });
  */
 export class Queue<T> {
+  readonly #name: string;
   readonly #transport: Transport;
   readonly #path: string;
   readonly #codec: Codec<T>;
@@ -91,23 +111,20 @@ export class Queue<T> {
   /** @internal */
   constructor(transport: Transport, name: string, codec: Codec<T>) {
     this.#transport = transport;
+    this.#name = name;
     this.#path = "/v1/queues/" + segment(name);
     this.#codec = codec;
   }
 
+  /** @internal Returns the operation of a transaction that sends a value here. */
+  operation(value: T, options: TaskOptions & Pick<SendOptions, "headers">): object {
+    const content = asContent(encode(this.#codec, value));
+    return { enqueue: this.#name, headers: { ...options.headers }, options: taskParameters(options), ...content };
+  }
+
   /** Stores a task on a majority of the queue's replicas, and returns its id. */
   async enqueue(value: T, options: EnqueueOptions = {}): Promise<string> {
-    const parameters = query({
-      in: duration(options.delay),
-      unique: options.unique,
-      lane: options.lane,
-      tenant: options.tenant,
-      priority: options.priority,
-      "max-attempts": options.maxAttempts,
-      timeout: duration(options.attemptTimeout),
-      "expire-after": duration(options.expireAfter),
-      "retry-delay": duration(options.retryDelay),
-    });
+    const parameters = query(taskParameters(options));
     const request = message(`${this.#path}/tasks${parameters}`, encode(this.#codec, value), options);
     return (await this.#transport.send(once(request, options.idempotencyKey))).json<{ id: string }>().id;
   }

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { type Codec, type Content, contentOf, decode, encode, json } from "./codec.js";
+import { asContent, type Codec, type Content, contentOf, decode, encode, json } from "./codec.js";
 import { DeclineError, InvalidError, MissedMessagesError, NonRetryableError } from "./errors.js";
 import type { Event, EventStream } from "./events.js";
 import { Feed } from "./feed.js";
@@ -174,6 +174,7 @@ export class Subscription<T> extends Feed<Message<T>> {
  * for await (const message of messages) console.log(message.value);
  */
 export class Topic<T> {
+  readonly #name: string;
   readonly #transport: Transport;
   readonly #path: string;
   readonly #codec: Codec<T>;
@@ -181,15 +182,19 @@ export class Topic<T> {
   /** @internal */
   constructor(transport: Transport, name: string, codec: Codec<T>) {
     this.#transport = transport;
+    this.#name = name;
     this.#path = "/v1/topics/" + segment(name);
     this.#codec = codec;
   }
 
+  /** @internal Returns the operation of a transaction that sends a value here. */
+  operation(value: T, options: PublishOptions): object {
+    return { publish: this.#name, headers: headersOf(options), ...asContent(encode(this.#codec, value)) };
+  }
+
   /** Stores a message on a majority of the topic's replicas, and returns its sequence number. */
   async publish(value: T, options: PublishOptions = {}): Promise<bigint> {
-    if (options.orderingKey !== undefined) {
-      options = { ...options, headers: { ...options.headers, [ORDERING_KEY]: options.orderingKey } };
-    }
+    options = { ...options, headers: headersOf(options) };
     const request = once(message(this.#path, encode(this.#codec, value), options), options.idempotencyKey);
     return BigInt((await this.#transport.send(request)).json<{ sequence: Long }>().sequence);
   }
@@ -274,6 +279,10 @@ export class Topic<T> {
     const path = `${this.#path}/anycast${query({ concurrency, confirm: true, heartbeats: true })}`;
     return Worker.start(this.#transport, { path, concurrency, handler, job });
   }
+}
+
+function headersOf({ headers, orderingKey }: PublishOptions): Record<string, string> {
+  return orderingKey === undefined ? { ...headers } : { ...headers, [ORDERING_KEY]: orderingKey };
 }
 
 function position(start: Start | undefined): string | bigint | undefined {

@@ -2,9 +2,11 @@ import { asContent, type Content, contentOf, decode } from "./codec.js";
 import { StaleReadError } from "./conflicts.js";
 import { ConflictError, InvalidError } from "./errors.js";
 import { stringify } from "./json.js";
-import type { Options } from "./options.js";
+import type { Options, SendOptions } from "./options.js";
 import { guarded, type Records } from "./records.js";
 import { duration, type Long, type Request, write } from "./request.js";
+import type { Queue, TaskOptions } from "./tasks.js";
+import type { PublishOptions, Topic } from "./topics.js";
 import type { Transport } from "./transport.js";
 
 const PATH = "/v1/transactions";
@@ -17,6 +19,7 @@ export class Transaction {
   readonly #options: () => Options;
   readonly #reads = new Map<string, { version: Long; data: Buffer | undefined }>();
   readonly #writes = new Map<string, { operation: object; data: Buffer | undefined }>();
+  readonly #effects: object[] = [];
   #reading: Promise<unknown> = Promise.resolve();
   #isStale = false;
   #isOver = false;
@@ -54,21 +57,40 @@ export class Transaction {
     this.#writes.set(name, { operation: { delete: name }, data: undefined });
   }
 
+  /**
+   * Publishes a message exactly once if the transaction commits, and otherwise never. The messages of transactions
+   * that write the same record reach a topic in commit order.
+   */
+  publish<T>(topic: Topic<T>, value: T, options: Pick<PublishOptions, "orderingKey" | "headers"> = {}): void {
+    this.#checkOpen();
+    this.#effects.push(topic.operation(value, options));
+  }
+
+  /** Enqueues a task exactly once if the transaction commits, and otherwise never. */
+  enqueue<T>(queue: Queue<T>, value: T, options: TaskOptions & Pick<SendOptions, "headers"> = {}): void {
+    this.#checkOpen();
+    this.#effects.push(queue.operation(value, options));
+  }
+
   /** @internal Throws if a read was stale. */
   end(): void {
     this.#isOver = true;
     if (this.#isStale) throw new StaleReadError();
   }
 
-  /** @internal Each read has checked the earlier ones, so a transaction without writes needs no commit. */
+  /** @internal Each read has checked the earlier ones, so a transaction that only reads needs no commit. */
   async commit(fence: bigint | undefined): Promise<void> {
-    if (!this.#writes.size) return;
-    const body = this.#body([...this.#writes.values()].map(({ operation }) => operation));
+    if (!this.#writes.size && !this.#effects.length) return;
+    const body = this.#body([...this.#writes.values().map(({ operation }) => operation), ...this.#effects]);
     await this.#run(guarded("POST", PATH, body, { ...this.#options(), fence }));
   }
 
-  #name(records: Records<any>, key: string): string {
+  #checkOpen(): void {
     if (this.#isOver) throw new InvalidError("the transaction is over: use it only inside its function");
+  }
+
+  #name(records: Records<any>, key: string): string {
+    this.#checkOpen();
     return records.nameOf(key);
   }
 

@@ -35,8 +35,9 @@ from .errors import (
     ServiceError,
     UnavailableError,
 )
+from .indexes import FieldType, FieldValue, IndexStatus, Mismatch
 from .leases import Lease
-from .records import DELETE, Delete, Record, Records
+from .records import DELETE, Delete, Page, Record, Records
 from .services import Call, Service
 from .tasks import Queue, Task, TaskStatus
 from .topics import Message, SeekResult, Start, Subscription, Topic
@@ -63,19 +64,24 @@ __all__ = [
     "Delivery",
     "Entities",
     "FencedError",
+    "FieldType",
+    "FieldValue",
     "Handler",
     "HandlerError",
+    "IndexStatus",
     "InvalidError",
     "KringleError",
     "Lease",
     "LeaseLostError",
     "LeaseTakenError",
     "Message",
+    "Mismatch",
     "MissedMessagesError",
     "NonRetryableError",
     "NotFoundError",
     "OutcomeUnknownError",
     "OverloadedError",
+    "Page",
     "Queue",
     "Record",
     "Records",

@@ -16,7 +16,7 @@ import functools
 import io
 import os
 import threading
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterator
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterator, Mapping
 from typing import Any, BinaryIO, Generic, ParamSpec, TypeVar, overload
 
 import kringle
@@ -99,6 +99,12 @@ class Records(Generic[T]):
         self.count = blocking(inner.count)
         self.scan = iterating(inner.scan)
         self.keys = iterating(inner.keys)
+        self.index = blocking(inner.index)
+        self.drop_index = blocking(inner.drop_index)
+        self.indexes = blocking(inner.indexes)
+        self.query = blocking(inner.query)
+        self.count_matches = blocking(inner.count_matches)
+        self.mismatches = iterating(inner.mismatches)
 
     def update(
         self,
@@ -144,6 +150,16 @@ class Transaction:
         """See `kringle.Transaction.delete`."""
         self._inner.delete(records._inner, key)
 
+    def publish(
+        self, topic: Topic[T], value: T, *, ordering_key: str | None = None, headers: Mapping[str, str] | None = None
+    ) -> None:
+        """See `kringle.Transaction.publish`."""
+        self._inner.publish(topic._inner, value, ordering_key=ordering_key, headers=headers)
+
+    def enqueue(self, queue: Queue[T], value: T, **options: Any) -> None:
+        """See `kringle.Transaction.enqueue`."""
+        self._inner.enqueue(queue._inner, value, **options)
+
 
 class Topic(Generic[T]):
     """See `kringle.Topic`."""
@@ -167,6 +183,7 @@ class Queue(Generic[T]):
     """See `kringle.Queue`."""
 
     def __init__(self, inner: kringle.Queue[T]) -> None:
+        self._inner = inner
         self.enqueue = blocking(inner.enqueue)
         self.status = blocking(inner.status)
         self.work = _working(inner.work)

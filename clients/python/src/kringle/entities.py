@@ -13,6 +13,7 @@ from ._times import Duration
 from ._transport import Transport
 from .records import json_body
 from .services import expected_error
+from .tasks import task_options
 from .workers import Delivery, Handler, Job, Rules, Worker, checked
 
 S = TypeVar("S")
@@ -55,9 +56,26 @@ class Command(Delivery[C], Generic[S, C]):
         """Sends a command to another entity."""
         self._add("messages", type=entity_type, key=key, command=as_content(ANY.encode(command)))
 
-    def enqueue(self, queue: str, task: object) -> None:
-        """Adds a task to a queue, which is the way to have a side effect."""
-        self._add("tasks", queue=queue, task=as_content(ANY.encode(task)))
+    def enqueue(
+        self,
+        queue: str,
+        task: object,
+        *,
+        delay: Duration | None = None,
+        unique: str | None = None,
+        lane: str | None = None,
+        tenant: str | None = None,
+        priority: int | None = None,
+        max_attempts: int | None = None,
+        attempt_timeout: Duration | None = None,
+        expire_after: Duration | None = None,
+        retry_delay: Duration | None = None,
+    ) -> None:
+        """Adds a task to a queue, which is the way to have a side effect. The options are those of `Queue.enqueue`."""
+        options = task_options(
+            delay, unique, lane, tenant, priority, max_attempts, attempt_timeout, expire_after, retry_delay
+        )
+        self._add("tasks", queue=queue, task=as_content(ANY.encode(task)), **({"options": options} if options else {}))
 
     def publish(self, topic: str, message: object) -> None:
         """Publishes a message."""

@@ -7,21 +7,23 @@ import enum
 import inspect
 import json
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, Generic, TypeVar
 
 from ._codec import Codec, content_of
-from ._request import Request, Response, duration, keyed, query, read
+from ._request import Request, Response, duration, keyed, query, read, segment
 from ._times import Duration
 from ._transport import Transport, backoff
 from .errors import CodecError, ConflictError, InvalidError, NotFoundError
+from .indexes import FieldType, FieldValue, IndexStatus, Mismatch, query_body
 from .watches import Watch
 
 T = TypeVar("T")
 R = TypeVar("R")
 
 _PAGE = 500
+_DECLARATION_WAIT = 3
 
 
 class Delete(enum.Enum):
@@ -41,6 +43,14 @@ class Record(Generic[T]):
     key: str
     value: T
     version: int
+
+
+@dataclass(frozen=True, slots=True)
+class Page(Generic[T]):
+    """One page of a query. ``next`` is the cursor of the next page, or None after the last."""
+
+    records: list[Record[T]]
+    next: str | None
 
 
 class Records(Generic[T]):
@@ -196,22 +206,117 @@ class Records(Generic[T]):
     async def scan(self, prefix: str = "", *, timeout: Duration | None = None) -> AsyncIterator[Record[T]]:
         """Yields the records with a prefix, by their UTF-8 bytes. It is no snapshot; the timeout is per page."""
         async for each in self._list("kv", "records", prefix, timeout):
-            yield Record(each["key"][len(self._prefix) :], self._codec.decode(content_of(each)), each["version"])
+            yield self._record(each)
+
+    def _record(self, listed: Any) -> Record[T]:
+        return Record(listed["key"][len(self._prefix) :], self._codec.decode(content_of(listed)), listed["version"])
 
     async def keys(self, prefix: str = "", *, timeout: Duration | None = None) -> AsyncIterator[str]:
         """Like `scan`, without reading the values."""
         async for key in self._list("kv:keys", "keys", prefix, timeout):
             yield key[len(self._prefix) :]
 
-    async def _list(self, route: str, name: str, prefix: str, timeout: Duration | None) -> AsyncIterator[Any]:
+    def _list(self, route: str, name: str, prefix: str, timeout: Duration | None) -> AsyncIterator[Any]:
+        return self._pages(f"/v1/{route}", name, timeout, prefix=self._prefix + prefix, limit=_PAGE)
+
+    async def _pages(self, path: str, name: str, timeout: Duration | None, **fixed: str | int) -> AsyncIterator[Any]:
         after = None
         while True:
-            path = f"/v1/{route}" + query(prefix=self._prefix + prefix, limit=_PAGE, after=after)
-            page = (await self._transport.send(read(path, timeout))).json()
+            page = (await self._transport.send(read(path + query(**fixed, after=after), timeout))).json()
             for each in page[name]:
                 yield each
             if not (after := page.get("next")):
                 return
+
+    def _map(self) -> str:
+        if not self._prefix:
+            raise InvalidError("an index belongs to a map: use ring.map(name) instead of ring.store")
+        return self._prefix[:-1]
+
+    def _index_path(self, index: str) -> str:
+        return f"/v1/indexes/{segment(self._map())}/{segment(index)}"
+
+    async def index(self, name: str, fields: Mapping[str, FieldType], *, timeout: Duration | None = None) -> bool:
+        """Declares an index over up to four JSON fields, in order, and returns whether it is complete.
+
+        The servers then keep it for all writers, and go on building it if the map is large. Declaring it again changes
+        nothing; other fields raise InvalidError. A path such as ``address.city`` names a nested field.
+
+        Example:
+            await orders.index("by-customer", {"customer": "text", "placedAt": "time"})
+            newest = await orders.query("by-customer", "ann", descending=True, limit=20)
+        """
+        body = json_body({"fields": [{"path": path, "type": kind} for path, kind in fields.items()]})
+        request = Request("PUT", self._index_path(name), body, is_repeatable=True, timeout=timeout)
+        request.hold = _DECLARATION_WAIT
+        return bool((await self._transport.send(request)).json()["complete"])
+
+    async def drop_index(self, name: str, *, timeout: Duration | None = None) -> bool:
+        """Removes an index, and returns whether it existed."""
+        request = Request("DELETE", self._index_path(name), is_repeatable=True, timeout=timeout)
+        return await self._send(request) is not None
+
+    async def indexes(self, *, timeout: Duration | None = None) -> list[IndexStatus]:
+        """Lists the indexes of this map."""
+        found = (await self._transport.send(read("/v1/indexes" + query(map=self._map()), timeout))).json()
+        return [
+            IndexStatus(
+                each["name"],
+                {field["path"]: field["type"] for field in each["fields"]},
+                each["complete"],
+                each["examined"],
+                each["mismatches"],
+            )
+            for each in found["indexes"]
+        ]
+
+    async def query(
+        self,
+        index: str,
+        *equal: FieldValue,
+        at_least: FieldValue | None = None,
+        greater_than: FieldValue | None = None,
+        at_most: FieldValue | None = None,
+        less_than: FieldValue | None = None,
+        descending: bool = False,
+        limit: int = 100,
+        after: str | None = None,
+        timeout: Duration | None = None,
+    ) -> Page[T]:
+        """Returns up to ``limit`` (at most 1 000) records with ``equal`` first fields, and the next one in a range.
+
+        The page reflects every write that was acknowledged before the call. Pass its ``next`` as ``after`` to go on.
+        Raises NotFoundError for an unknown index, and UnavailableError with the progress for an incomplete one.
+        """
+        bounds = _bounds(at_least, greater_than, at_most, less_than)
+        body = query_body(equal, **bounds, descending=descending, limit=limit, after=after)
+        page = (await self._transport.send(self._query(index, body, timeout))).json()
+        return Page([self._record(each) for each in page["records"]], page.get("next"))
+
+    async def count_matches(
+        self,
+        index: str,
+        *equal: FieldValue,
+        at_least: FieldValue | None = None,
+        greater_than: FieldValue | None = None,
+        at_most: FieldValue | None = None,
+        less_than: FieldValue | None = None,
+        timeout: Duration | None = None,
+    ) -> int:
+        """Counts the records that `query` selects. Millions of them need a longer timeout."""
+        body = query_body(equal, **_bounds(at_least, greater_than, at_most, less_than), count=True)
+        request = self._query(index, body, timeout)
+        request.hold = self._transport.timeout_of(timeout)
+        return int((await self._transport.send(request)).json()["count"])
+
+    def _query(self, index: str, body: bytes, timeout: Duration | None) -> Request:
+        path = self._index_path(index) + "/query"
+        return Request("POST", path, body, is_read=True, is_repeatable=True, timeout=timeout)
+
+    async def mismatches(self, index: str, *, timeout: Duration | None = None) -> AsyncIterator[Mismatch]:
+        """Yields the records that are stored, but that an index cannot hold. The timeout is per page."""
+        async for each in self._pages(self._index_path(index) + "/mismatches", "mismatches", timeout):
+            yield Mismatch(each["key"], each["reason"])
 
     def watch(self, key: str) -> Watch[T]:
         """Returns the current state of a key, and then its changes."""
@@ -262,6 +367,10 @@ def json_body(document: object) -> bytes:
         return json.dumps(document, ensure_ascii=False).encode()
     except UnicodeError:
         raise InvalidError("a name or key must be a valid Unicode string") from None
+
+
+def _bounds(*values: FieldValue | None) -> dict[str, FieldValue | None]:
+    return dict(zip(("atLeast", "greaterThan", "atMost", "lessThan"), values, strict=True))
 
 
 def _conditions(version: int | None, fence: int | None) -> dict[str, str]:

@@ -70,6 +70,7 @@ class Queue(Generic[T]):
 
     def __init__(self, transport: Transport, name: str, codec: Codec[T]) -> None:
         self._transport = transport
+        self._name = name
         self._path = "/v1/queues/" + segment(name)
         self._codec = codec
 
@@ -95,19 +96,12 @@ class Queue(Generic[T]):
         If a task with the same ``unique`` key exists, it returns that id instead. The tasks of a ``lane`` run one at a
         time, in order. The tasks guide describes all options, whose durations are seconds here.
         """
-        options = query(
-            in_=duration(delay),
-            unique=unique,
-            lane=lane,
-            tenant=tenant,
-            priority=priority,
-            max_attempts=max_attempts,
-            timeout=duration(attempt_timeout),
-            expire_after=duration(expire_after),
-            retry_delay=duration(retry_delay),
+        options = task_options(
+            delay, unique, lane, tenant, priority, max_attempts, attempt_timeout, expire_after, retry_delay
         )
         body = self._codec.encode(value)
-        request = Request("POST", f"{self._path}/tasks{options}", body, message_headers(headers), timeout=timeout)
+        path = f"{self._path}/tasks{query(**options)}"
+        request = Request("POST", path, body, message_headers(headers), timeout=timeout)
         return str((await self._transport.send(request.once(idempotency_key))).json()["id"])
 
     async def status(self, task: str, *, timeout: Duration | None = None) -> TaskStatus | None:
@@ -161,3 +155,29 @@ def _failed(failure: Exception) -> Result | None:
     if isinstance(failure, RetryAfterError):
         return Result.failure(failure, retryAfterMillis=millis(failure.delay))
     return Result.failure(failure, noRetry=True) if isinstance(failure, NonRetryableError) else None
+
+
+def task_options(
+    delay: Duration | None,
+    unique: str | None,
+    lane: str | None,
+    tenant: str | None,
+    priority: int | None,
+    max_attempts: int | None,
+    attempt_timeout: Duration | None,
+    expire_after: Duration | None,
+    retry_delay: Duration | None,
+) -> dict[str, str]:
+    """Returns the options that are given, as the HTTP API names them."""
+    options = {
+        "in": duration(delay),
+        "unique": unique,
+        "lane": lane,
+        "tenant": tenant,
+        "priority": priority,
+        "max-attempts": max_attempts,
+        "timeout": duration(attempt_timeout),
+        "expire-after": duration(expire_after),
+        "retry-delay": duration(retry_delay),
+    }
+    return {name: str(value) for name, value in options.items() if value is not None}

@@ -178,6 +178,7 @@ class Topic(Generic[T]):
 
     def __init__(self, transport: Transport, name: str, codec: Codec[T]) -> None:
         self._transport = transport
+        self._name = name
         self._path = "/v1/topics/" + segment(name)
         self._codec = codec
 
@@ -195,8 +196,7 @@ class Topic(Generic[T]):
         A consumer group handles the messages of one ``ordering_key`` in order, one at a time. The library's own retries
         never publish twice. Pass an ``idempotency_key`` to retry for two minutes yourself.
         """
-        if ordering_key is not None:
-            headers = {**(headers or {}), _ORDERING_KEY: ordering_key}
+        headers = with_ordering_key(headers, ordering_key)
         request = Request("POST", self._path, self._codec.encode(value), message_headers(headers), timeout=timeout)
         return int((await self._transport.send(request.once(idempotency_key))).json()["sequence"])
 
@@ -305,6 +305,11 @@ class Topic(Generic[T]):
 
         path = self._path + "/anycast" + query(concurrency=concurrency, confirm=True, heartbeats=True)
         return await Worker(self._transport, path, concurrency, Rules(), job)._start()
+
+
+def with_ordering_key(headers: Mapping[str, str] | None, key: str | None) -> dict[str, str]:
+    """Returns the headers of a message."""
+    return {**(headers or {}), **({} if key is None else {_ORDERING_KEY: key})}
 
 
 def _position(start: Start) -> str | int:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Any, TypeVar
 
 from ._codec import as_content, content_of
@@ -12,6 +12,8 @@ from ._times import Duration
 from ._transport import Transport
 from .errors import ConflictError, InvalidError
 from .records import Records, StaleReadError, json_body
+from .tasks import Queue, task_options
+from .topics import Topic, with_ordering_key
 
 T = TypeVar("T")
 
@@ -24,6 +26,7 @@ class Transaction:
         self._timeout = timeout
         self._reads: dict[str, tuple[int, bytes | None]] = {}
         self._writes: dict[str, tuple[dict[str, str], bytes | None]] = {}
+        self._effects: list[dict[str, Any]] = []
         self._reading = asyncio.Lock()
         self._is_stale = False
         self._is_over = False
@@ -56,9 +59,47 @@ class Transaction:
         name = self._name(records, key)
         self._writes[name] = ({"delete": name}, None)
 
-    def _name(self, records: Records[Any], key: str) -> str:
+    def publish(
+        self, topic: Topic[T], value: T, *, ordering_key: str | None = None, headers: Mapping[str, str] | None = None
+    ) -> None:
+        """Publishes a message exactly once if the transaction commits, and otherwise never.
+
+        The messages of transactions that write the same record reach a topic in commit order.
+        """
+        self._send(topic._codec.encode(value), publish=topic._name, headers=with_ordering_key(headers, ordering_key))
+
+    def enqueue(
+        self,
+        queue: Queue[T],
+        value: T,
+        *,
+        delay: Duration | None = None,
+        unique: str | None = None,
+        lane: str | None = None,
+        tenant: str | None = None,
+        priority: int | None = None,
+        max_attempts: int | None = None,
+        attempt_timeout: Duration | None = None,
+        expire_after: Duration | None = None,
+        retry_delay: Duration | None = None,
+        headers: Mapping[str, str] | None = None,
+    ) -> None:
+        """Enqueues a task exactly once if the transaction commits. The options are those of `Queue.enqueue`."""
+        options = task_options(
+            delay, unique, lane, tenant, priority, max_attempts, attempt_timeout, expire_after, retry_delay
+        )
+        self._send(queue._codec.encode(value), enqueue=queue._name, headers=dict(headers or {}), options=options)
+
+    def _send(self, data: bytes, **fields: object) -> None:
+        self._check_open()
+        self._effects.append({**fields, **as_content(data)})
+
+    def _check_open(self) -> None:
         if self._is_over:
             raise InvalidError("the transaction is over: use it only inside its function")
+
+    def _name(self, records: Records[Any], key: str) -> str:
+        self._check_open()
         return records._prefix + key
 
     def _check_current(self) -> None:
@@ -66,11 +107,11 @@ class Transaction:
             raise StaleReadError
 
     async def _commit(self, fence: int | None) -> None:
-        """Each read has checked the earlier ones, so a transaction without writes needs no commit."""
+        """Each read has checked the earlier ones, so a transaction that only reads needs no commit."""
         self._is_over = True
         self._check_current()
-        if self._writes:
-            await self._run([operation for operation, _ in self._writes.values()], fence)
+        if operations := [operation for operation, _ in self._writes.values()] + self._effects:
+            await self._run(operations, fence)
 
     async def _run(self, operations: list[dict[str, str]], fence: int | None) -> Any:
         conditions = [{"key": key, "version": version} for key, (version, _) in self._reads.items()]

@@ -180,7 +180,10 @@ class Worker:
             await asyncio.sleep(_PATIENCE / 2)
             limit = time.monotonic() - _PATIENCE
             own = [(task, number, it) for task, (its, number, it) in self._running.items() if its is session]
-            if sum(it.has_begun and it.began_at < limit and not task.done() for task, _, it in own) >= self._concurrency:
+            if (
+                sum(it.has_begun and it.began_at < limit and not task.done() for task, _, it in own)
+                >= self._concurrency
+            ):
                 for task, number, it in own:
                     if it.job.has_key and not it.has_begun and task.cancel():
                         session.report(number, _RETURNED)

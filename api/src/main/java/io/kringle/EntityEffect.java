@@ -94,12 +94,18 @@ public record EntityEffect<S, C, R>(
    * @param name of the queue or topic
    * @param <T> the declared type of the value
    */
-  public record Output<T>(String name, Class<T> type, T value) {
+  public record Output<T>(String name, Class<T> type, T value, TaskOptions options) {
+    /** Creates an output with the default options, which is all that a publication has. */
+    public Output(String name, Class<T> type, T value) {
+      this(name, type, value, TaskOptions.DEFAULT);
+    }
+
     /** Validates the arguments. */
     public Output {
       EntityType.check("the name of a queue or topic", name, Names.MAX_BYTES);
       Objects.requireNonNull(type, "the type is null");
       Objects.requireNonNull(value, "the value is null");
+      Objects.requireNonNull(options, "the options are null");
     }
   }
 
@@ -220,8 +226,14 @@ public record EntityEffect<S, C, R>(
    * @throws IllegalArgumentException if the name is invalid
    */
   public <T> EntityEffect<S, C, R> enqueue(String queue, Class<T> type, T task) {
+    return enqueue(queue, type, task, TaskOptions.DEFAULT);
+  }
+
+  /** Enqueues a task with options. Its delay counts from when the queue takes it. */
+  public <T> EntityEffect<S, C, R> enqueue(
+      String queue, Class<T> type, T task, TaskOptions options) {
     List<Output<?>> more = new ArrayList<>(tasks);
-    more.add(new Output<>(queue, type, task));
+    more.add(new Output<>(queue, type, task, options));
     return new EntityEffect<>(
         key,
         newState,

@@ -56,6 +56,8 @@ public enum Finding {
   DISK_STALLED,
   /** A node does not know yet whether its disk holds its latest data. */
   DISK_UNVERIFIED,
+  /** The messages or tasks of committed transactions wait for their topic or queue. */
+  EFFECTS_WAITING,
   /** The handlers of durable entities take seconds. */
   ENTITY_BLOCKED,
   /** An entity retries a step that keeps failing. */
@@ -67,6 +69,8 @@ public enum Finding {
   /** The ring does not let a node host a service or a type of entity. */
   HOST_REFUSED,
 
+  /** A secondary index does not have all records of its map yet. */
+  INDEX_BUILDING,
   /** No responding node stores a range of keys. */
   KEYS_WITHOUT_NODE,
   /** An unfinished transaction locks a key. */

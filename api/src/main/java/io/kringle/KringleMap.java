@@ -97,6 +97,55 @@ public interface KringleMap<V> {
   /** Counts the keys with a prefix, or all keys of this map if the prefix is empty. */
   KringleFuture<Long> count(String prefix);
 
+  /**
+   * Counts the records that a {@link #query} selects, whatever its limit and cursor. It fails as
+   * that does.
+   */
+  KringleFuture<Long> count(IndexQuery query);
+
+  /**
+   * Declares a secondary index, which the servers then keep for all writers of this map. Declaring
+   * it again changes nothing. The call waits a few seconds for the existing records; after that,
+   * the servers go on by themselves.
+   *
+   * <pre>{@code
+   * orders.index("by-customer", IndexField.text("customer"), IndexField.time("placedAt")).await();
+   * }</pre>
+   *
+   * <p>A record that lacks a field, or has null in it, is not in the index. It fails with {@code
+   * INVALID} if the index exists with other fields, or the map has 8 indexes.
+   *
+   * @param name 1 to 64 letters, digits, dots, hyphens and underscores
+   * @param fields 1 to {@value IndexField#MAX_FIELDS}
+   * @return whether the index is complete
+   */
+  KringleFuture<Boolean> index(String name, IndexField... fields);
+
+  /** Removes an index, and returns whether it existed. Its space is freed in the background. */
+  KringleFuture<Boolean> dropIndex(String name);
+
+  /** Lists the indexes of this map. */
+  KringleFuture<List<IndexStatus>> indexes();
+
+  /**
+   * Reads one page of the records that an index selects, in the order of its fields and then of the
+   * keys. The page reflects every write that was acknowledged before the call. A record that
+   * changes between two pages may be on both or on neither; all others appear once.
+   *
+   * <p>It fails with {@code NOT_FOUND} for an unknown index, with {@code UNAVAILABLE} and the
+   * progress for one that is not complete, and with {@code INVALID} for a value of the wrong type
+   * or the cursor of another query.
+   */
+  KringleFuture<MapPage<V>> query(IndexQuery query);
+
+  /**
+   * Lists the records that are stored, but that an index cannot hold: the value is no JSON object,
+   * or a field has the wrong type or is too large.
+   *
+   * @param after the cursor of the previous page; empty for the first page
+   */
+  KringleFuture<MismatchPage> mismatches(String index, Optional<String> after);
+
   /** Performs an action, which may block, for each entry in turn, and returns their number. */
   KringleFuture<Long> forEach(Consumer<MapEntry<V>> action);
 

@@ -40,6 +40,12 @@ public interface Transaction {
   /** The maximum total size of the values that a transaction reads and writes. */
   int MAX_BYTES = 16 * 1024 * 1024;
 
+  /** The maximum number of messages and tasks of a transaction. */
+  int MAX_EFFECTS = 64;
+
+  /** The maximum total size of its messages and tasks, with their names and headers. */
+  int MAX_EFFECT_BYTES = 128 * 1024;
+
   /**
    * Reads a key. Later reads of the key return the same entry. After the transaction's own write,
    * the entry has the written value, and the version that was read before, or else 0.
@@ -81,4 +87,37 @@ public interface Transaction {
    * @param map a map that a {@link KringleStore} has returned
    */
   <V> TransactionalMap<V> map(KringleMap<V> map);
+
+  /**
+   * Publishes a message exactly once if this transaction commits, shortly afterwards, and otherwise
+   * never. The messages of transactions that write the same record reach a topic in commit order.
+   * While the topic is full, they wait; once too many do, further commits fail with {@code
+   * UNAVAILABLE}.
+   *
+   * @param topic a topic that {@link KringleTopics#topic} has returned
+   */
+  <M> void publish(KringleTopic<M> topic, M message, Headers headers);
+
+  /** Publishes a message with an {@linkplain Headers#orderingKey ordering key}. */
+  default <M> void publish(KringleTopic<M> topic, String orderingKey, M message) {
+    publish(topic, message, Headers.orderingKey(orderingKey));
+  }
+
+  /** Publishes a message without headers. */
+  default <M> void publish(KringleTopic<M> topic, M message) {
+    publish(topic, message, Headers.NONE);
+  }
+
+  /**
+   * Enqueues a task exactly once if this transaction commits, as {@link #publish} does. Its delay
+   * counts from when the queue takes it.
+   *
+   * @param queue a queue that {@link KringleTasks#queue} has returned
+   */
+  <T> void enqueue(KringleQueue<T> queue, T task, TaskOptions options);
+
+  /** Enqueues a task with the default options. */
+  default <T> void enqueue(KringleQueue<T> queue, T task) {
+    enqueue(queue, task, TaskOptions.DEFAULT);
+  }
 }

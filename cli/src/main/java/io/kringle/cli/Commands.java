@@ -24,6 +24,7 @@ import io.kringle.cli.security.InitCommand;
 import io.kringle.cli.security.NodeKeyCommand;
 import io.kringle.cli.security.RingKeyCommand;
 import io.kringle.cli.security.TokenCommand;
+import io.kringle.cli.store.IndexCommand;
 import io.kringle.cli.store.LoadCommand;
 import io.kringle.cli.store.ScanCommand;
 import io.kringle.cli.store.StoreCommands;
@@ -64,6 +65,7 @@ final class Commands {
               method(StoreCommands.class, "increment"),
               method(StoreCommands.class, "expiry"),
               TransactCommand.class,
+              IndexCommand.class,
               LoadCommand.class,
               CacheCommand.class,
               BlobCommand.class),

@@ -140,6 +140,27 @@ class CommandsOnARealNodeTest {
   }
 
   @Test
+  void indexCommandsDeclareQueryAndDrop() {
+    output("put", "scores/ann", "{\"game\":\"7\",\"score\":9}");
+    output("put", "scores/bob", "{\"game\":\"7\",\"score\":10}");
+    output("put", "scores/eve", "{\"game\":7,\"score\":11}");
+    output("index", "create", "scores", "best", "game:text", "score:number");
+
+    assertThat(output("index", "query", "scores", "best", "7", "--descending", "--limit=1"))
+        .startsWith("scores/bob")
+        .hasLineCount(1);
+    assertThat(output("index", "query", "scores", "best", "7", "--at-least=9", "--count"))
+        .isEqualTo("2");
+    assertThat(output("index", "list"))
+        .containsPattern("scores +best +game:text score:number +complete +1");
+    assertThat(output("index", "mismatches", "scores", "best"))
+        .startsWith("scores/eve\tgame is not");
+    assertThat(run("index", "query", "scores", "best", "7", "ten")).isEqualTo(Exit.USAGE);
+    assertThat(run("index", "drop", "scores", "best")).isEqualTo(Exit.DONE);
+    assertThat(run("index", "query", "scores", "best")).isEqualTo(Exit.NOT_FOUND);
+  }
+
+  @Test
   void transactReadsStandardInput() {
     String put = "{\"then\": [{\"put\": \"piped\", \"value\": \"1\"}]}";
 

@@ -8,7 +8,7 @@ import io.kringle.Registration;
 import io.kringle.TaskOptions;
 import io.kringle.cli.support.Exit;
 import io.kringle.http.model.Parameter;
-import io.kringle.tasks.http.TaskParameters;
+import io.kringle.http.route.TaskParameters;
 import io.kringle.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

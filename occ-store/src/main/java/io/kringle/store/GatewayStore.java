@@ -1,11 +1,21 @@
 package io.kringle.store;
 
+import io.kringle.CommitResult;
+import io.kringle.IndexQuery;
+import io.kringle.IndexStatus;
 import io.kringle.KringleStore;
 import io.kringle.StoreChange;
+import io.kringle.StorePage;
 import io.kringle.StoreWatch;
+import io.kringle.StoreWrite;
+import io.kringle.TaskOptions;
+import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
+import io.kringle.common.Bytes;
 import io.kringle.common.RequestKey;
+import io.kringle.replication.Effect;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -48,6 +58,26 @@ public interface GatewayStore {
       Optional<String> contentType,
       Optional<RequestKey> once,
       Optional<Long> fence);
+
+  /** A message or a task of a transaction. Of the options of a message, only the headers count. */
+  record Output(Effect.Destination to, Bytes payload, TaskOptions options, String payer) {}
+
+  /** The arguments of {@link KringleStore#commit}, and what the transaction sends. */
+  record Commit(
+      Map<String, WriteCondition> conditions,
+      List<StoreWrite> writes,
+      List<String> reads,
+      List<Output> outputs) {}
+
+  /** Commits a transaction; the other parameters are those of {@link #replace}. */
+  CompletionStage<CommitResult> commit(
+      Commit request, Optional<RequestKey> once, Optional<Long> fence);
+
+  /** Lists the indexes of all maps. */
+  CompletionStage<List<IndexStatus>> indexes();
+
+  /** Queries an index of a map. The entries have the keys of the store, and their content types. */
+  CompletionStage<StorePage> query(String map, IndexQuery query);
 
   /**
    * Watches a key or prefix. From a position, the listener gets the changes since then, some

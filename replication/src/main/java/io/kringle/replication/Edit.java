@@ -72,6 +72,13 @@ public sealed interface Edit {
   }
 
   /**
+   * Removes the postings for a destination from the record's outbox, up to that of a transaction,
+   * if it is there. The version stays. The outcome is {@link WriteOutcome.Settled}. Only members
+   * may make this edit.
+   */
+  record Sent(long transaction, Effect.Destination to) implements Edit {}
+
+  /**
    * Acts on the intent of a transaction, and has no effect if the record lacks it or the step is
    * out of order. The outcome is {@link WriteOutcome.Settled}.
    */

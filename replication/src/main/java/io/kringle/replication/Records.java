@@ -119,6 +119,12 @@ public interface Records {
   /** Returns the operations that span several records. */
   Transactions transactions();
 
+  /** Returns the outboxes of records. */
+  Outboxes outboxes();
+
+  /** Returns the secondary indexes of records. */
+  Indexes indexes();
+
   /** Asks the leader of a key for the status of its arc. */
   void locate(String key, Duration timeout, Consumer<Result<ArcStatus>> done);
 

@@ -46,6 +46,21 @@ public interface StorageReader {
    */
   void index(String prefix, String from, IndexVisitor visitor);
 
+  /** Visits the keys of a range as {@link #index(String, String, IndexVisitor)} does. */
+  void index(KeyRange range, IndexVisitor visitor);
+
+  /** The keys of the key index from {@code from} up to but without {@code to}. */
+  record KeyRange(String from, String to, boolean isDescending) {
+    /** Returns the part from one of its keys on, in its direction. */
+    public KeyRange startingAt(String key) {
+      return isDescending ? new KeyRange(from, key + '\0', true) : new KeyRange(key, to, false);
+    }
+
+    public boolean contains(String key) {
+      return KeyScan.ORDER.compare(from, key) <= 0 && KeyScan.ORDER.compare(key, to) < 0;
+    }
+  }
+
   /** Visits only the keys, as {@link #index} does. */
   default void keys(String prefix, String from, Predicate<String> visitor) {
     index(prefix, from, (key, expires) -> visitor.test(key));

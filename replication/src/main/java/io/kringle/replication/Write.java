@@ -1,6 +1,7 @@
 package io.kringle.replication;
 
 import io.kringle.Names;
+import io.kringle.Transaction;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param edit empty: the write replaces the whole record
  * @param token the fencing token; 0: the write ignores the record's fence
  * @param once if present, a later write of this record with the same key gets this one's outcome
+ * @param postings added to the record's outbox if the write takes effect
  */
 public record Write(
     String key,
@@ -32,12 +34,14 @@ public record Write(
     Optional<String> contentType,
     Optional<Edit> edit,
     long token,
-    @Added Optional<RequestKey> once) {
+    @Added Optional<RequestKey> once,
+    @Added List<Posting> postings) {
 
   /** Checks the content type and the token. */
   public Write {
     MediaType.check(contentType);
     Ranges.notNegative("a fencing token", token);
+    postings = Ranges.atMost("postings", Transaction.MAX_EFFECTS, postings);
   }
 
   /** Creates a write without an idempotency key. */
@@ -49,7 +53,7 @@ public record Write(
       Optional<String> contentType,
       Optional<Edit> edit,
       long token) {
-    this(key, condition, value, timeToLive, contentType, edit, token, Optional.empty());
+    this(key, condition, value, timeToLive, contentType, edit, token, Optional.empty(), List.of());
   }
 
   /** Creates a write that replaces the whole record. */
@@ -96,25 +100,50 @@ public record Write(
   public Write guardedBy(long newToken) {
     return newToken == token
         ? this
-        : new Write(key, condition, value, timeToLive, contentType, edit, newToken, once);
+        : new Write(key, condition, value, timeToLive, contentType, edit, newToken, once, postings);
   }
 
   /** Returns this write with another condition and edit. */
   public Write with(WriteCondition newCondition, Optional<Edit> newEdit) {
-    return new Write(key, newCondition, value, timeToLive, contentType, newEdit, token, once);
+    return new Write(
+        key, newCondition, value, timeToLive, contentType, newEdit, token, once, postings);
   }
 
   /** Returns this write with an idempotency key, or without. */
   public Write once(Optional<RequestKey> newKey) {
     return newKey.equals(once)
         ? this
-        : new Write(key, condition, value, timeToLive, contentType, edit, token, newKey);
+        : new Write(key, condition, value, timeToLive, contentType, edit, token, newKey, postings);
   }
 
   /** Returns this write with another value. */
   public Write withValue(Bytes other) {
     return new Write(
-        key, condition, Optional.of(other), timeToLive, contentType, edit, token, once);
+        key, condition, Optional.of(other), timeToLive, contentType, edit, token, once, postings);
+  }
+
+  /** Returns this write with other postings. */
+  public Write posting(List<Posting> others) {
+    return new Write(key, condition, value, timeToLive, contentType, edit, token, once, others);
+  }
+
+  /** Returns this write with effects that count for a token. */
+  public Write paidBy(String payer) {
+    return posting(postings.stream().map(each -> each.paidBy(payer)).toList());
+  }
+
+  /** Whether the write only holds the effects of a transaction that writes no record. */
+  public boolean isSpare() {
+    return key.startsWith(Outboxes.SPARE)
+        && value.isEmpty()
+        && token == 0
+        && postings.stream().allMatch(each -> each.related().isEmpty())
+        && (edit.isEmpty() || relatedKeys().equals(List.of(key)));
+  }
+
+  /** Whether the write ignores an intent, as the steps that finish a transaction do. */
+  public boolean isFinishing() {
+    return is(Edit.Settle.class) || is(Edit.Sent.class);
   }
 
   /** Returns the other keys that the write names, if it is a prepare. */
@@ -142,8 +171,8 @@ public record Write(
     if (outcome instanceof WriteOutcome.Fenced fenced) {
       return token > 0 && token < fenced.fence();
     }
-    if (is(Edit.Settle.class) || outcome instanceof WriteOutcome.Settled) {
-      return is(Edit.Settle.class) && outcome instanceof WriteOutcome.Settled;
+    if (isFinishing() || outcome instanceof WriteOutcome.Settled) {
+      return isFinishing() && outcome instanceof WriteOutcome.Settled;
     }
     if (outcome instanceof WriteOutcome.Contended) {
       return is(Edit.Prepare.class);

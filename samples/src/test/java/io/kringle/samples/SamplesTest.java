@@ -186,6 +186,17 @@ class SamplesTest {
   }
 
   @Test
+  void orderTrackerSamplePrintsExpectedOutput() throws Exception {
+    assertThat(linesOf(OrderTracker::main))
+        .containsExactly(
+            "2 is PLACED",
+            "1 is PAID",
+            "overdue: 1",
+            "events of 1: [PLACED, PAID]",
+            "mailed Receipt[id=1]");
+  }
+
+  @Test
   void tripBookingSamplePrintsExpectedOutput() throws Exception {
     List<String> lines = linesOf(TripBooking::main);
 

@@ -89,7 +89,7 @@ public final class ScanCommand implements Runnable {
         .limit(limit, PAGE_SIZE, StoreJson.Page::records)
         .noTimeout()
         .forEach(page -> {
-          page.records().forEach(this::print);
+          page.records().forEach(entry -> print(node, entry));
           page.missing().ifPresent(missing::addAll);
         });
   }
@@ -108,7 +108,7 @@ public final class ScanCommand implements Runnable {
     return client.get(path).param("prefix", prefix).param("from", from).flag("partial", partial);
   }
 
-  private void print(StoreJson.Entry entry) {
+  static void print(ClientOptions node, StoreJson.Entry entry) {
     byte[] value = entry.content().bytes().orElseThrow();
     if (node.json()) {
       node.printValue(

@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
       "Exits with 4 if a condition fails.",
       "The JSON has the form {\"if\": [{\"key\": K, \"version\": V}], \"then\": [{\"put\": K,"
           + " \"value\": TEXT}, {\"delete\": K}, {\"get\": K}]}. Version 0 means that the key has"
-          + " no value.",
+          + " no value. {\"publish\": TOPIC, \"value\": TEXT} and {\"enqueue\": QUEUE, \"value\":"
+          + " TEXT} take effect once, if it commits.",
       "Prints a line for each operation: the key, the outcome, the version and, for a get, the"
           + " value, separated by tabs."
     })
@@ -86,6 +87,7 @@ public final class TransactCommand implements Callable<Integer> {
     String outcome =
         switch (result.status()) {
           case 201 -> "created";
+          case 202 -> "accepted";
           case 204 -> "deleted";
           case 404 -> "absent";
           default -> value.isPresent() ? "found" : "replaced";

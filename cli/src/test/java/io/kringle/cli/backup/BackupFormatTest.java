@@ -90,7 +90,8 @@ final class BackupFormatTest {
               Optional.of("a/b"),
               7,
               Optional.empty(),
-              Optional.empty()));
+              Optional.empty(),
+              List.of()));
   private static final Row CLOCK = BackupRows.clock(COLLECTION, 0);
   private static final Row ITEM =
       new Row(

@@ -140,7 +140,8 @@ final class DeduplicationTest {
     OutboxPosition position = new OutboxPosition(SENDER, version, List.of(messages));
     return toTopic
         ? from.feature(OutboxReceivers.Topics.class).publish(NAME, position, BODY, Headers.NONE)
-        : from.feature(OutboxReceivers.Queues.class).enqueue(NAME, position, BODY, Headers.NONE);
+        : from.feature(OutboxReceivers.Queues.class)
+            .enqueue(NAME, position, BODY, TaskOptions.DEFAULT);
   }
 
   private long taken(boolean byTopic) {

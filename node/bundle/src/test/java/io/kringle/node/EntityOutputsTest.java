@@ -7,6 +7,7 @@ import io.kringle.EntityEffect;
 import io.kringle.EntityType;
 import io.kringle.Kringle;
 import io.kringle.KringleFuture;
+import io.kringle.TaskOptions;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,6 +79,31 @@ final class EntityOutputsTest {
     assertThat(tasks).isEqualTo(expected);
     assertThat(messages).isEqualTo(expected);
     assertThat(ring.node(caller).entities().backlog("orders", "shop").await().messages()).isEmpty();
+  }
+
+  @Test
+  void taskHasItsOptions() {
+    EntityType<Integer, Integer> type = EntityType.of("reminders", Integer.class, Integer.class);
+    TaskOptions later = TaskOptions.in("1m").lane("ann");
+    ring.node(host)
+        .entities()
+        .register(
+            DurableEntity.<Integer, Integer, Integer>of(
+                type,
+                Integer.class,
+                0,
+                (_, order, effect) ->
+                    effect
+                        .enqueue("mails", Integer.class, order, later)
+                        .enqueue("mails", Integer.class, order + 1, TaskOptions.DEFAULT.lane("ann"))
+                        .reply(order)));
+    ring.node(caller).tasks().queue("mails", Integer.class).work((order, _) -> tasks.add(order), 2);
+    ring.node(caller).entities().of(type).ref("ann").ask(1).await();
+
+    ring.run(Duration.ofSeconds(50));
+    assertThat(tasks).isEmpty();
+    ring.run(Duration.ofSeconds(20));
+    assertThat(tasks).containsExactly(1, 2);
   }
 
   @Test

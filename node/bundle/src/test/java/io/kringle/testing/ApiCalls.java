@@ -2,6 +2,8 @@ package io.kringle.testing;
 
 import io.kringle.CallOptions;
 import io.kringle.EntityType;
+import io.kringle.IndexField;
+import io.kringle.IndexQuery;
 import io.kringle.Kringle;
 import io.kringle.KringleFuture;
 import io.kringle.ScanOptions;
@@ -45,6 +47,8 @@ final class ApiCalls {
           Map.entry(Set.class, Set.of()),
           Map.entry(Collection.class, List.of("key")),
           Map.entry(Map.class, Map.of()),
+          Map.entry(IndexQuery.class, IndexQuery.on("name")),
+          Map.entry(IndexField[].class, new IndexField[] {IndexField.text("name")}),
           Map.entry(ScanOptions.class, ScanOptions.prefix("name")),
           Map.entry(CallOptions.class, CallOptions.timeout(Duration.ofSeconds(5))),
           Map.entry(Seek.class, Seek.group("name", new SubscribeOptions.Start.Oldest())),

@@ -52,7 +52,8 @@ final class BackupVerifierTest {
             Optional.empty(),
             0,
             Optional.empty(),
-            Optional.empty()));
+            Optional.empty(),
+            List.of()));
   }
 
   private static Row record(int rank) {

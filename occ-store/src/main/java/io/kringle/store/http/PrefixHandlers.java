@@ -62,7 +62,7 @@ final class PrefixHandlers {
     return query.flag("partial") ? limited.allowingPartial() : limited;
   }
 
-  private static StoreJson.Entry entry(StoreEntry entry) {
+  static StoreJson.Entry entry(StoreEntry entry) {
     return new StoreJson.Entry(
         entry.key(),
         entry.version(),

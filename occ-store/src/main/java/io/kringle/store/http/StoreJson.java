@@ -3,10 +3,12 @@ package io.kringle.store.http;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.kringle.Headers;
 import io.kringle.IdRange;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.ProblemJson;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The JSON documents of the key-value store. */
@@ -74,7 +76,10 @@ public final class StoreJson {
   public record Condition(
       @JsonProperty(required = true) String key, @JsonProperty(required = true) long version) {}
 
-  /** An operation of a transaction, which has no condition of its own. */
+  /**
+   * An operation of a transaction, which has no condition of its own. {@code publish} names a
+   * topic, and {@code enqueue} a queue; {@code options} has the parameters of an enqueue.
+   */
   public record Action(
       Optional<String> get,
       Optional<String> put,
@@ -82,7 +87,11 @@ public final class StoreJson {
       Optional<String> value,
       Optional<String> base64,
       Optional<String> ttl,
-      Optional<String> contentType) {
+      Optional<String> contentType,
+      Optional<String> publish,
+      Optional<String> enqueue,
+      Optional<Headers> headers,
+      Optional<Map<String, String>> options) {
     Operation toOperation() {
       return new Operation(
           get, put, delete, value, base64, ttl, contentType, Optional.empty(), false, false);

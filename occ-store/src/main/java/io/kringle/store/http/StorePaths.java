@@ -11,6 +11,10 @@ public final class StorePaths {
   public static final String COUNTER = "/v1/counters/{key...:KEY}";
   public static final String EXPIRY = "/v1/expiry/{key...:KEY}";
   public static final String FENCE = "/v1/fences/{key...:KEY}";
+  public static final String INDEXES = "/v1/indexes";
+  public static final String INDEX = INDEXES + "/{map}/{index}";
+  public static final String QUERY = INDEX + "/query";
+  public static final String MISMATCHES = INDEX + "/mismatches";
   public static final String WATCH = "/v1/watch";
 
   private StorePaths() {}

@@ -1,5 +1,6 @@
 package io.kringle.store.http;
 
+import static io.kringle.common.access.Role.PUBLISH;
 import static io.kringle.common.access.Role.READ;
 import static io.kringle.common.access.Role.WRITE;
 import static io.kringle.http.model.Parameter.duration;
@@ -168,7 +169,7 @@ public final class StoreRoutes implements RouteProvider {
             .returns(Body.problem(StoreJson.BatchProblem.class), 400, 403, 412, 413, 503, 504)
             .to(BatchHandler::handle),
         post("transact", StorePaths.TRANSACTIONS, READ, "runs a [transaction](#transactions)")
-            .scope(Scope.HANDLER, WRITE)
+            .scope(Scope.HANDLER, WRITE, PUBLISH)
             .statuses(200, 412, 413, 415)
             .headers(FENCING_TOKEN, IdempotencyKey.HEADER)
             .accepts(StoreJson.Transaction.class)

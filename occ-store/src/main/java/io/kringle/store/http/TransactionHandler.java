@@ -4,21 +4,28 @@ import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.Responses.json;
 
 import io.kringle.CommitResult;
+import io.kringle.Headers;
 import io.kringle.KringleStore;
 import io.kringle.Names;
 import io.kringle.StoreEntry;
 import io.kringle.StoreWrite;
 import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
+import io.kringle.common.Bytes;
+import io.kringle.common.RequestKey;
 import io.kringle.common.access.Grant;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.ProblemJson;
 import io.kringle.http.route.ContentType;
+import io.kringle.http.route.IdempotencyKey;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.RequestJson;
+import io.kringle.http.route.TaskParameters;
 import io.kringle.http.server.Response;
+import io.kringle.replication.Effect;
+import io.kringle.store.GatewayStore;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,8 +38,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
+import java.util.stream.Stream;
 
 /**
  * Handles a transaction that is sent as one HTTP request ({@code /v1/transactions}). Requests and
@@ -46,6 +56,10 @@ final class TransactionHandler {
   private final Map<String, Long> versions = new LinkedHashMap<>();
 
   private final List<KeyOperation> operations = new ArrayList<>();
+
+  /** The messages and tasks, by their positions among all operations. */
+  private final SortedMap<Integer, GatewayStore.Output> outputs = new TreeMap<>();
+
   private final Set<String> writtenKeys = new HashSet<>();
 
   /** The keys of the gets that see the stored value, and of those that follow a write. */
@@ -53,16 +67,21 @@ final class TransactionHandler {
 
   private final Set<String> ownReads = new HashSet<>();
 
-  private TransactionHandler() {}
+  private final Request request;
+
+  private TransactionHandler(Request request) {
+    this.request = request;
+  }
 
   static CompletionStage<Response> handle(Request request) {
 
     return request.read(
         Request.MAX_BATCH_BYTES,
         body -> {
-          KringleStore store = FenceHandlers.guardedStore(request, body);
+          Optional<RequestKey> once = IdempotencyKey.of(request, body);
+          Optional<Long> fence = FenceHandlers.token(request);
           StoreJson.Transaction json = RequestJson.parse(body, StoreJson.Transaction.class);
-          TransactionHandler transaction = new TransactionHandler();
+          TransactionHandler transaction = new TransactionHandler(request);
           json.conditions().orElse(List.of()).forEach(transaction::addCondition);
           json.then().orElse(List.of()).forEach(transaction::addOperation);
           transaction.authorize(request.caller());
@@ -72,7 +91,7 @@ final class TransactionHandler {
               reads,
               () ->
                   request.chargingKeys(
-                      transaction.writtenKeys.stream(), () -> transaction.commit(store)));
+                      transaction.writtenKeys.stream(), () -> transaction.commit(once, fence)));
         });
   }
 
@@ -87,7 +106,14 @@ final class TransactionHandler {
   }
 
   private void addOperation(StoreJson.Action json) {
-    String item = "then[" + operations.size() + "]";
+    String item = "then[" + (operations.size() + outputs.size()) + "]";
+    if (json.publish().or(json::enqueue).isPresent()) {
+      outputs.put(operations.size() + outputs.size(), output(item, json));
+      return;
+    }
+    if (json.headers().isPresent() || json.options().isPresent()) {
+      throw badRequest(item + ": headers and options apply only to 'publish' and 'enqueue'");
+    }
     KeyOperation operation = KeyOperation.parse(item, json.toOperation());
     String key = operation.key();
     if (!operation.isRead()) {
@@ -98,6 +124,39 @@ final class TransactionHandler {
     operations.add(operation);
   }
 
+  private GatewayStore.Output output(String item, StoreJson.Action json) {
+    if (Stream.of(
+                    json.get(),
+                    json.put(),
+                    json.delete(),
+                    json.publish(),
+                    json.enqueue(),
+                    json.ttl(),
+                    json.contentType())
+                .filter(Optional::isPresent)
+                .count()
+            > 1
+        || (json.publish().isPresent() && json.options().isPresent())) {
+      throw badRequest(
+          item
+              + " must have one of 'publish' and 'enqueue', with only a value, headers, and for a"
+              + " task options");
+    }
+    Effect.Destination to =
+        ProblemException.validated(() ->
+            new Effect.Destination(
+                json.enqueue().isPresent(), json.enqueue().or(json::publish).orElseThrow()));
+    ProblemException.forbidIf(to.denial(request.caller()));
+    Headers own = json.headers().orElse(Headers.NONE);
+    Headers traced =
+        own.traceId().isPresent() ? own : own.withTraceContext(request.traceContext().asMap());
+    return new GatewayStore.Output(
+        to,
+        Bytes.of(RequestJson.bytes(item, json.value(), json.base64())),
+        TaskParameters.options(json.options(), traced),
+        request.caller().label());
+  }
+
   /** A condition reveals a version, which a writer of the key may know, as with If-Match. */
   private void authorize(Grant caller) {
     operations.forEach(operation -> operation.authorize(caller));
@@ -106,7 +165,7 @@ final class TransactionHandler {
         .forEach(key -> new KeyOperation(key, Optional.empty()).authorize(caller));
   }
 
-  private CompletionStage<Response> commit(KringleStore store) {
+  private CompletionStage<Response> commit(Optional<RequestKey> once, Optional<Long> fence) {
     Map<String, WriteCondition> conditions = new LinkedHashMap<>();
     versions.forEach((key, version) ->
         conditions.put(
@@ -114,8 +173,14 @@ final class TransactionHandler {
     List<StoreWrite> writes =
         operations.stream().flatMap(operation -> operation.write().stream()).toList();
     // The response may be large, so it is encoded neither on the node's loop nor on a connection's.
-    return store
-        .commit(conditions, writes, List.copyOf(storedReads))
+    return request
+        .node()
+        .feature(GatewayStore.class)
+        .commit(
+            new GatewayStore.Commit(
+                conditions, writes, List.copyOf(storedReads), List.copyOf(outputs.values())),
+            once,
+            fence)
         .thenApplyAsync(
             result -> result.committed() ? committed(result) : rejected(result.failed()),
             ForkJoinPool.commonPool());
@@ -146,6 +211,17 @@ final class TransactionHandler {
         results.add(KeyOperation.written(write, outcome, version(entry)));
       }
     }
+    outputs.forEach((position, output) ->
+        results.add(
+            position,
+            new StoreJson.Result(
+                output.to().name(),
+                202,
+                Optional.empty(),
+                Optional.empty(),
+                JsonBytes.NONE,
+                Optional.empty(),
+                Optional.empty())));
     return json(200, new StoreJson.Results(results));
   }
 

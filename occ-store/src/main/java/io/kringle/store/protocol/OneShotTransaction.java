@@ -7,7 +7,9 @@ import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.RequestKey;
 import io.kringle.common.Result;
+import io.kringle.replication.Effect;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -33,10 +35,31 @@ public final class OneShotTransaction implements TransactionBody<Map<String, Ent
   private final Map<String, WriteCondition> conditions;
   private final List<Write> writes;
   private final List<String> reads;
+  private final List<Effect> effects;
+
+  /** The writes that meet those of other copies of the request, if it has an idempotency key. */
+  private final List<Write> keyed;
 
   /** The conditions are sorted, so that the order of an unordered map has no effect. */
   public OneShotTransaction(
       Map<String, WriteCondition> conditions, List<Write> writes, List<String> reads) {
+    this(conditions, writes, reads, List.of(), Optional.empty());
+  }
+
+  /**
+   * Creates a transaction with messages and tasks; {@code once} is the key that its writes have.
+   */
+  public OneShotTransaction(
+      Map<String, WriteCondition> conditions,
+      List<Write> writes,
+      List<String> reads,
+      List<Effect> effects,
+      Optional<RequestKey> once) {
+    this.effects = List.copyOf(effects);
+    this.keyed =
+        writes.isEmpty() && !effects.isEmpty()
+            ? once.map(key -> Postings.spare(key.name().hashCode()).once(once)).stream().toList()
+            : writes.stream().filter(write -> write.once().isPresent()).toList();
     this.conditions = new TreeMap<>(conditions);
     this.conditions
         .values()
@@ -56,7 +79,7 @@ public final class OneShotTransaction implements TransactionBody<Map<String, Ent
       }
     }
     keys.addAll(keysToRead());
-    if (keys.isEmpty()) {
+    if (keys.isEmpty() && effects.isEmpty()) {
       return Optional.of(TransactionLimits.NO_KEYS);
     }
     if (allConditions()
@@ -69,7 +92,8 @@ public final class OneShotTransaction implements TransactionBody<Map<String, Ent
             writes.stream().map(TransactionLimits::ofWrite))
         .flatMap(Optional::stream)
         .findFirst()
-        .or(() -> TransactionLimits.ofBytes(writtenBytes()));
+        .or(() -> TransactionLimits.ofBytes(writtenBytes()))
+        .or(() -> TransactionLimits.ofEffects(effects));
   }
 
   private long writtenBytes() {
@@ -115,12 +139,11 @@ public final class OneShotTransaction implements TransactionBody<Map<String, Ent
             .filter(write -> write.value().isPresent() || entry(found, write.key()).isPresent())
             .toList();
     // Copies of a request must meet on the same records, whichever of them exist at the time.
-    List<Write> applied = hasIdempotencyKey() && !effective.isEmpty() ? writes : effective;
-    return new Decision<>(failed(found).isEmpty() ? applied : List.of(), Result.ok(found));
-  }
-
-  private boolean hasIdempotencyKey() {
-    return writes.stream().anyMatch(write -> write.once().isPresent());
+    List<Write> applied =
+        keyed.isEmpty() || (effective.isEmpty() && effects.isEmpty()) ? effective : keyed;
+    return failed(found).isEmpty()
+        ? new Decision<>(applied, effects, Result.ok(found))
+        : new Decision<>(List.of(), Result.ok(found));
   }
 
   private static StoreEntry entry(Map<String, Entry> found, String key) {
@@ -153,7 +176,7 @@ public final class OneShotTransaction implements TransactionBody<Map<String, Ent
           Result<CommitResult> result = committed.map(this::result);
           boolean hasNoEffect =
               committed.fold(it -> it.writes().isEmpty(), WriteOutcome.KeyUsed.FAILURE::equals);
-          if (hasNoEffect && hasIdempotencyKey()) {
+          if (hasNoEffect && !keyed.isEmpty()) {
             recall(store, result, done);
           } else {
             done.accept(result);
@@ -168,7 +191,7 @@ public final class OneShotTransaction implements TransactionBody<Map<String, Ent
   private void recall(
       KeyValues store, Result<CommitResult> own, Consumer<Result<CommitResult>> done) {
     List<Write> probes =
-        writes.stream()
+        keyed.stream()
             .map(write ->
                 new Write(write.key(), WriteCondition.version(Long.MAX_VALUE), Optional.empty())
                     .once(write.once()))

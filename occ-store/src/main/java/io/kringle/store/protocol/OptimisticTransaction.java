@@ -7,6 +7,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.HeapShares;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
+import io.kringle.replication.Effect;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.Transactions.Observation;
 import io.kringle.replication.Transactions.TurnRequest;
@@ -202,18 +203,29 @@ final class OptimisticTransaction<T> {
       slow.cancel();
       timeout.cancel();
       Optional<Failure> violation = Optional.empty();
-      long written = 0;
+      long written = decision.effects().stream().mapToLong(Effect::bytes).sum();
       for (Write write : decision.writes()) {
         violation = violation.isPresent() ? violation : store.violation(write);
         written += FieldRanges.bytes(write);
       }
       (violation.isPresent() ? violation : take(written))
-          .ifPresentOrElse(failure -> end(Result.failed(failure)), () -> commit(decision));
+          .ifPresentOrElse(
+              failure -> end(Result.failed(failure)), () -> commitIfSupported(decision));
+    }
+
+    private void commitIfSupported(Decision<T> decision) {
+      if (decision.effects().isEmpty()) {
+        commit(decision);
+      } else {
+        store.format.start(result -> result.proceed(this::end, _ -> commit(decision)));
+      }
     }
 
     private void commit(Decision<T> decision) {
       Set<String> keys = new LinkedHashSet<>(reads.keySet());
-      decision.writes().forEach(write -> keys.add(write.key()));
+      decision.writes().stream()
+          .filter(write -> !write.isSpare())
+          .forEach(write -> keys.add(write.key()));
       for (String key : turns) {
         if (!keys.contains(key)) {
           records.release(key, turnId);
@@ -226,7 +238,7 @@ final class OptimisticTransaction<T> {
                   written -> committed(decision, written), () -> conflicted(decision, keys));
       records.commit(
           List.copyOf(reads.values()),
-          decision.writes(),
+          Postings.attach(decision.writes(), decision.effects(), store.world.random()),
           turnId,
           store.timeout,
           result -> result.proceed(this::end, onOutcome));
@@ -234,7 +246,7 @@ final class OptimisticTransaction<T> {
 
     private void committed(Decision<T> decision, List<Written> outcomes) {
       Map<String, Written> byKey = new LinkedHashMap<>();
-      for (int i = 0; i < outcomes.size(); i++) {
+      for (int i = 0; i < decision.writes().size(); i++) {
         byKey.put(decision.writes().get(i).key(), outcomes.get(i));
       }
       turns.clear();

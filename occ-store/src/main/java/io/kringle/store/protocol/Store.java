@@ -8,6 +8,7 @@ import io.kringle.ScanOptions;
 import io.kringle.StoreEntry;
 import io.kringle.StorePage;
 import io.kringle.WriteCondition;
+import io.kringle.common.Async;
 import io.kringle.common.Bytes;
 import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Implements the key-value store on top of replicated records.
@@ -51,6 +53,7 @@ public final class Store implements KeyValues {
   final World world;
   final Records records;
   final Duration timeout;
+  final Async<Boolean> format;
   private final int maxValueBytes;
   final KeyQueues<OptimisticUpdate.Known> updates;
 
@@ -61,7 +64,14 @@ public final class Store implements KeyValues {
 
   private int updatesInFlight;
 
+  /** Creates the store of a ring whose members all have the current format. */
   public Store(World world, Records records, StoreConfig config) {
+    this(world, records, config, Async.of(true));
+  }
+
+  /** Creates a store; {@code format} is the {@link FormatCheck}. */
+  public Store(World world, Records records, StoreConfig config, Async<Boolean> format) {
+    this.format = format;
     this.world = world;
     this.records = records;
     DeferredCalls later = new DeferredCalls(world);
@@ -161,7 +171,10 @@ public final class Store implements KeyValues {
               .filter(key -> KeyScan.ORDER.compare(key, options.from()) > 0)
               .orElse(options.from());
       KeyScan scan = new KeyScan(options.prefix(), from, options.limit(), keysOnly, skipped);
-      records.scan(scan, timeout, read -> done.accept(read.map(found -> page(found, skipped))));
+      records.scan(
+          scan,
+          timeout,
+          read -> done.accept(read.map(found -> page(found, ScanCursor::write, skipped))));
     }
   }
 
@@ -170,7 +183,12 @@ public final class Store implements KeyValues {
     records.count(prefix, "", timeout, done);
   }
 
-  private static StorePage page(KeyScan.Page found, List<Arc> skipped) {
+  /** Returns the operations on secondary indexes. */
+  public StoreIndexes indexes() {
+    return new StoreIndexes(records.indexes(), format, timeout);
+  }
+
+  static StorePage page(KeyScan.Page found, UnaryOperator<String> cursor, List<Arc> skipped) {
     List<StoreEntry> entries =
         found.records().stream()
             .map(each ->
@@ -187,7 +205,7 @@ public final class Store implements KeyValues {
         skipped.stream()
             .map(arc -> new IdRange(arc.from().toString(), arc.to().toString()))
             .toList();
-    return new StorePage(entries, found.next().map(ScanCursor::write), missing);
+    return new StorePage(entries, found.next().map(cursor), missing);
   }
 
   /**

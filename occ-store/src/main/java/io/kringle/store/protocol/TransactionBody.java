@@ -2,6 +2,7 @@ package io.kringle.store.protocol;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.Effect;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import java.util.List;
@@ -32,8 +33,18 @@ public interface TransactionBody<T> {
    * The writes and the result of a run. They count only if the reads of the run are valid.
    *
    * @param writes valid, and with distinct keys; empty if the result is a failure
+   * @param effects its messages and tasks; likewise
    */
-  record Decision<T>(List<Write> writes, Result<T> result) {
+  record Decision<T>(List<Write> writes, List<Effect> effects, Result<T> result) {
+    public Decision(List<Write> writes, Result<T> result) {
+      this(writes, List.of(), result);
+    }
+
+    /** Whether its commit changes nothing. */
+    public boolean isReadOnly() {
+      return writes.isEmpty() && effects.isEmpty();
+    }
+
     public static <T> Decision<T> failed(Failure failure) {
       return new Decision<>(List.of(), Result.failed(failure));
     }

@@ -4,8 +4,10 @@ import io.kringle.Names;
 import io.kringle.Transaction;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.replication.Effect;
 import io.kringle.replication.Write;
 import io.kringle.replication.messages.stored.FieldRanges;
+import java.util.List;
 import java.util.Optional;
 
 /** Checks the keys and values of a transaction. Thread-safe. */
@@ -38,6 +40,23 @@ public final class TransactionLimits {
               reason.formatted(Names.abbreviate(write.key()), size, Transaction.MAX_VALUE_BYTES)));
     }
     return FieldRanges.validateTtl(write.timeToLive()).map(TransactionLimits::invalid);
+  }
+
+  /** Checks the number and the size of the messages and tasks. */
+  public static Optional<Failure> ofEffects(List<Effect> effects) {
+    if (effects.size() > Transaction.MAX_EFFECTS) {
+      String reason = "the transaction has more than %d messages and tasks, which is the maximum";
+      return Optional.of(invalid(reason.formatted(Transaction.MAX_EFFECTS)));
+    }
+    long bytes = effects.stream().mapToLong(Effect::bytes).sum();
+    String reason =
+        "the messages and tasks of the transaction take %d bytes; the maximum is %d, so store large"
+            + " content as a record, and send its key";
+    return bytes <= Transaction.MAX_EFFECT_BYTES
+        ? Optional.empty()
+        : Optional.of(
+            Failure.of(
+                Failure.Kind.TOO_LARGE, reason.formatted(bytes, Transaction.MAX_EFFECT_BYTES)));
   }
 
   /** Checks the total size of the values that a transaction has read and written. */

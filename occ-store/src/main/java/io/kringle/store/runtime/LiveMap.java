@@ -1,5 +1,8 @@
 package io.kringle.store.runtime;
 
+import io.kringle.IndexField;
+import io.kringle.IndexQuery;
+import io.kringle.IndexStatus;
 import io.kringle.KeyPage;
 import io.kringle.KeyResult;
 import io.kringle.KringleException;
@@ -8,11 +11,13 @@ import io.kringle.KringleMap;
 import io.kringle.MapChange;
 import io.kringle.MapEntry;
 import io.kringle.MapPage;
+import io.kringle.MismatchPage;
 import io.kringle.Names;
 import io.kringle.NearCacheOptions;
 import io.kringle.ScanOptions;
 import io.kringle.StoreChange;
 import io.kringle.StoreEntry;
+import io.kringle.StorePage;
 import io.kringle.StoreWatch;
 import io.kringle.StoreWrite;
 import io.kringle.Update;
@@ -23,6 +28,7 @@ import io.kringle.common.Bytes;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
+import io.kringle.replication.IndexDefinition;
 import io.kringle.store.BatchFailure;
 import java.time.Duration;
 import java.util.Collection;
@@ -47,13 +53,7 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
   private final PayloadType<V> type;
 
   LiveMap(LiveStore store, String name, PayloadType<V> type) {
-    Names.check(name);
-    // Kringle keeps its own records, such as access tokens, under a name with a leading dot.
-    if (name.contains("/") || name.startsWith(".")) {
-      throw new IllegalArgumentException(
-          "the name of a map must not contain '/' or start with '.', was "
-              + Names.abbreviate(name));
-    }
+    IndexDefinition.checkMap(name);
     this.store = store;
     this.name = name;
     this.prefix = name + "/";
@@ -104,8 +104,46 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
 
   @Override
   public KringleFuture<MapPage<V>> scan(ScanOptions options) {
+    return decoded(store.scan(storeOptions(options)));
+  }
+
+  private LiveIndexes indexCalls() {
+    return new LiveIndexes(store.calls(), name);
+  }
+
+  @Override
+  public KringleFuture<Boolean> index(String index, IndexField... fields) {
+    return indexCalls().declare(index, List.of(fields));
+  }
+
+  @Override
+  public KringleFuture<Boolean> dropIndex(String index) {
+    return indexCalls().drop(index);
+  }
+
+  @Override
+  public KringleFuture<List<IndexStatus>> indexes() {
+    return indexCalls().list();
+  }
+
+  @Override
+  public KringleFuture<MapPage<V>> query(IndexQuery query) {
+    return decoded(indexCalls().query(query));
+  }
+
+  @Override
+  public KringleFuture<Long> count(IndexQuery query) {
+    return indexCalls().count(query);
+  }
+
+  @Override
+  public KringleFuture<MismatchPage> mismatches(String index, Optional<String> after) {
+    return indexCalls().mismatches(index, after);
+  }
+
+  private KringleFuture<MapPage<V>> decoded(KringleFuture<StorePage> stored) {
     return decoded(
-        store.scan(storeOptions(options)),
+        stored,
         page ->
             new MapPage<>(
                 page.entries().stream().map(this::entry).toList(), page.next(), page.missing()));

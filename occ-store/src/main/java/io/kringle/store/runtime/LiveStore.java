@@ -40,6 +40,7 @@ import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.node.spi.observe.ApiOperation;
 import io.kringle.node.spi.observe.CallerContext;
 import io.kringle.replication.Edit;
+import io.kringle.replication.Effect;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -400,10 +401,18 @@ record LiveStore(
   @Override
   public KringleFuture<CommitResult> commit(
       Map<String, WriteCondition> conditions, List<StoreWrite> writes, List<String> reads) {
+    return commit(conditions, writes, reads, List.of());
+  }
+
+  KringleFuture<CommitResult> commit(
+      Map<String, WriteCondition> conditions,
+      List<StoreWrite> writes,
+      List<String> reads,
+      List<Effect> effects) {
     return calls.validating(() -> {
       List<Write> guarded =
           writes.stream().map(each -> stamped(write(each, Arguments::copy))).toList();
-      OneShotTransaction body = new OneShotTransaction(conditions, guarded, reads);
+      OneShotTransaction body = new OneShotTransaction(conditions, guarded, reads, effects, once);
       Optional<Failure> violation = body.violation();
       if (violation.isPresent()) {
         return calls.failed(ApiFailures.of(violation.get()));
@@ -411,10 +420,13 @@ record LiveStore(
       KringleFuture<CommitResult> call =
           calls.ask(
               ApiOperation.of("commit"),
-              Lane.of("commit").carrying(CallSizes.ofWrites(guarded)),
+              Lane.of("commit")
+                  .carrying(
+                      CallSizes.ofWrites(guarded)
+                          + effects.stream().mapToLong(Effect::bytes).sum()),
               ApiFailures::of,
               (stack, done) -> body.commit(values.apply(stack), done));
-      return writes.isEmpty() ? CallQueue.harmless(call) : call;
+      return writes.isEmpty() && effects.isEmpty() ? CallQueue.harmless(call) : call;
     });
   }
 

@@ -1,8 +1,12 @@
 package io.kringle.store.runtime;
 
+import io.kringle.Headers;
 import io.kringle.KringleException;
 import io.kringle.KringleMap;
+import io.kringle.KringleQueue;
+import io.kringle.KringleTopic;
 import io.kringle.StoreEntry;
+import io.kringle.TaskOptions;
 import io.kringle.Transaction;
 import io.kringle.TransactionalMap;
 import io.kringle.Update;
@@ -12,12 +16,15 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
+import io.kringle.node.spi.OutboxReceivers;
 import io.kringle.replication.Edit;
+import io.kringle.replication.Effect;
 import io.kringle.replication.Write;
 import io.kringle.store.protocol.KeyValues;
 import io.kringle.store.protocol.TransactionBody;
 import io.kringle.store.protocol.TransactionLimits;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -35,6 +42,8 @@ final class LiveTransaction implements Transaction {
   private final Set<String> keys = new HashSet<>();
   private final Map<String, StoreEntry> reads = new HashMap<>();
   private final Map<String, Write> writes = new LinkedHashMap<>();
+
+  private final List<Effect> effects = new ArrayList<>();
 
   /** The keys that the function has read, from the ring or from its own writes. */
   private final Set<String> seen = new HashSet<>();
@@ -127,6 +136,33 @@ final class LiveTransaction implements Transaction {
       throw reject("the map must be one that KringleStore.map has returned");
     }
     return new LiveTransactionalMap<>(this, live, live.token() > 0 ? live.token() : token);
+  }
+
+  @Override
+  public <M> void publish(KringleTopic<M> topic, M message, Headers headers) {
+    send(topic, message, TaskOptions.DEFAULT.headers(headers));
+  }
+
+  @Override
+  public <T> void enqueue(KringleQueue<T> queue, T task, TaskOptions options) {
+    send(queue, task, options);
+  }
+
+  // Justification: a handle takes the values of its topic or queue.
+  @SuppressWarnings("unchecked")
+  private <T> void send(Object destination, T value, TaskOptions options) {
+    checkOpen();
+    if (!(destination instanceof OutboxReceivers.Handle<?> handle)) {
+      throw reject(
+          "the topic or queue must be one that KringleTopics.topic or KringleTasks.queue has"
+              + " returned");
+    }
+    try {
+      effects.add(((OutboxReceivers.Handle<T>) handle).effect(value, options));
+    } catch (IllegalArgumentException | KringleException unwritable) {
+      throw reject(String.valueOf(unwritable.getMessage()));
+    }
+    check(TransactionLimits.ofEffects(effects));
   }
 
   /** Returns the current value of a key; empty if it has none, or the function has not read it. */
@@ -223,11 +259,13 @@ final class LiveTransaction implements Transaction {
   /** Ends the run, whose function has returned or thrown. */
   <T> TransactionBody.Decision<T> end(Result<T> result) {
     hasEnded = true;
-    if (result.isOk() && failure.isEmpty() && keys.isEmpty()) {
+    if (result.isOk() && failure.isEmpty() && keys.isEmpty() && effects.isEmpty()) {
       failure = Optional.of(TransactionLimits.NO_KEYS);
     }
     Result<T> checked = failure.<Result<T>>map(Result::failed).orElse(result);
-    return new TransactionBody.Decision<>(
-        checked.isOk() ? List.copyOf(writes.values()) : List.of(), checked);
+    return checked.isOk()
+        ? new TransactionBody.Decision<>(
+            List.copyOf(writes.values()), List.copyOf(effects), checked)
+        : new TransactionBody.Decision<>(List.of(), checked);
   }
 }

@@ -70,7 +70,7 @@ final class TransactionFunction<T> {
             stack,
             () -> {
               CallWindows.resume(call);
-              boolean mayCommit = decision.writes().isEmpty() || demand.beginEffect();
+              boolean mayCommit = decision.isReadOnly() || demand.beginEffect();
               done.accept(
                   mayCommit ? decision : TransactionBody.Decision.failed(CallWindows.CANCELLED));
             });

@@ -7,7 +7,9 @@ import io.kringle.common.Result;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Epochs;
+import io.kringle.replication.Indexes;
 import io.kringle.replication.KeyScan;
+import io.kringle.replication.Outboxes;
 import io.kringle.replication.Records;
 import io.kringle.replication.Transactions;
 import io.kringle.replication.UpdateAttempt;
@@ -212,6 +214,16 @@ final class FakeRecords implements Records {
       return current.value().isEmpty();
     }
     return condition instanceof WriteCondition.Always || current.value().isPresent();
+  }
+
+  @Override
+  public Outboxes outboxes() {
+    throw new UnsupportedOperationException("the tests of effects use a simulated ring");
+  }
+
+  @Override
+  public Indexes indexes() {
+    throw new UnsupportedOperationException("the tests of indexes use a simulated ring");
   }
 
   @Override

@@ -7,19 +7,23 @@ import io.kringle.KringleFuture;
 import io.kringle.KringleTopic;
 import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
+import io.kringle.TaskOptions;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.TopicSubscription;
 import io.kringle.common.Bytes;
 import io.kringle.node.spi.Arguments;
+import io.kringle.node.spi.Envelope;
+import io.kringle.node.spi.OutboxReceivers;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
+import io.kringle.replication.Effect;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** Implements {@link KringleTopic}: serializes and deserializes the messages of one topic. */
-final class LiveTopic<M> implements KringleTopic<M> {
+final class LiveTopic<M> implements KringleTopic<M>, OutboxReceivers.Handle<M> {
   private final LiveTopics topics;
   private final String name;
   private final PayloadType<M> messages;
@@ -46,6 +50,15 @@ final class LiveTopic<M> implements KringleTopic<M> {
           Bytes payload = Bytes.of(messages.writeStable(message));
           return topics.publish(name, Optional.of(Arguments.key(key)), payload, headers);
         });
+  }
+
+  @Override
+  public Effect effect(M message, TaskOptions options) {
+    Headers traced = topics.calls().tracing().create(name, options.headers());
+    return new Effect(
+        new Effect.Destination(false, name),
+        Envelope.seal(traced, write(message)),
+        Optional.empty());
   }
 
   private Bytes write(M message) {

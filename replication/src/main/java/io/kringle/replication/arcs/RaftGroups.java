@@ -77,6 +77,16 @@ public final class RaftGroups {
     return leading(id).filter(ArcLeader::isSettled);
   }
 
+  /** Returns the leaders among the replicas. */
+  public List<ArcLeader> leaders() {
+    return all().stream()
+        .flatMap(group ->
+            leading(group.replica.range().from())
+                .filter(it -> it.replica.equals(group.replica))
+                .stream())
+        .toList();
+  }
+
   /** Throws if the index is wrong, or if two arcs overlap. */
   public void checkInvariants() {
     for (RaftGroup group : byArc.values()) {

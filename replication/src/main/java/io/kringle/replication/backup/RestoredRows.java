@@ -63,7 +63,8 @@ record RestoredRows(ArcLeader leader, CollectionHandlers handlers) {
                     restored.value().map(Bytes::size).orElse(0) + restored.attachedBytes()));
         long mergedFrom = request.isMerge() ? ((StoredState) row.value()).version() : 0;
         StoredState next = record.state().replacedBy(index, restored, mergedFrom, overlay.marks());
-        record.replace(next);
+        // In a merge, the ring has gone on, and has sent what was waiting then.
+        record.replace(request.isMerge() ? next : next.withOutbox(restored.outbox()));
         // A recovery skips only the epochs that the marks know of.
         ArcMarks marks = overlay.marks().reaching(next.version());
         if (request.isMerge() && !marks.equals(overlay.marks())) {

@@ -1,6 +1,8 @@
 package io.kringle.replication.context;
 
-import io.kringle.Names;
+import static io.kringle.replication.messages.stored.StorageKeys.STALE;
+import static io.kringle.replication.messages.stored.StorageKeys.STALE_ENTRIES;
+
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
@@ -8,6 +10,8 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.context.BackgroundReads.Priority;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.EntryWriter;
+import io.kringle.replication.messages.stored.IndexEntries;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
@@ -24,12 +28,10 @@ import java.util.function.Consumer;
  * removes the keys of dropped replicas.
  *
  * <p>Invariants: the index has every stored key with a value, an intent or an alarm. If it has any
- * other key, it also has the marker {@code STALE}. Both hold after every batch.
+ * other key, it also has the marker {@code STALE}. Both hold after every batch. They hold likewise
+ * for the {@linkplain IndexEntries entries of secondary indexes}, and {@code STALE_ENTRIES}.
  */
 public final class KeyIndex {
-
-  /** The marker is a reserved key, which sorts after all others. */
-  private static final String STALE = Names.RESERVED + "stale";
 
   private static final int CHUNK_KEYS = 500;
 
@@ -43,6 +45,11 @@ public final class KeyIndex {
 
   private String pruneFrom = "";
   private boolean isRunning;
+  private boolean hasEntries;
+
+  /** How often rows with entries may have been replaced otherwise than by a log; 0 once pruned. */
+  private long entryDoubts;
+
   private boolean hasFailed;
   private Timer job = Timer.NONE;
   private final Prefetch prefetch;
@@ -55,7 +62,15 @@ public final class KeyIndex {
   /** Reads the marker, before anything is written. */
   public void load() {
     List<String> markers = new ArrayList<>();
-    node.storage.keys(Names.RESERVED, "", markers::add);
+    node.storage.keys(STALE, "", markers::add);
+    node.storage.keys(
+        IndexEntries.PREFIX,
+        "",
+        _ -> {
+          hasEntries = true;
+          return false;
+        });
+    entryDoubts = markers.contains(STALE_ENTRIES) ? 1 : 0;
     if (markers.contains(STALE)) {
       dropped.add(Arc.CIRCLE);
     }
@@ -67,13 +82,46 @@ public final class KeyIndex {
         || !node.storage.scan(arc, Optional.empty(), 1).isEmpty();
   }
 
+  /** Notes that the index has got an entry of a secondary index. */
+  void entryAdded() {
+    hasEntries = true;
+  }
+
+  /** Whether the index may have an entry of a secondary index. */
+  public boolean hasEntries() {
+    return hasEntries;
+  }
+
+  /** Returns a number that grows whenever entries may have become stale; 0 while none is. */
+  public long entryDoubts() {
+    return entryDoubts;
+  }
+
+  private void doubtEntries(ArcStorage.Batch batch) {
+    if (hasEntries) {
+      entryDoubts++;
+      batch.putKey(STALE_ENTRIES, 0);
+    }
+  }
+
+  /** Notes that this batch removes the last stale entry. It must not be a replayable one. */
+  public void entriesPruned(ArcStorage.Batch batch) {
+    entryDoubts = 0;
+    batch.removeKey(STALE_ENTRIES);
+  }
+
   /** Stores records that were copied from another replica. */
   public void putRecords(ArcStorage.Batch batch, List<SnapshotMessage.Item> items) {
+    doubtEntries(batch);
     for (SnapshotMessage.Item item : items) {
       node.rowWritten(item.id());
       batch.putRecord(item.id(), item.key(), item.record());
-      if (!add(batch, node.codec, item.key(), item.record())) {
-        removeKey(batch, item.key());
+      if (!StorageKeys.isReserved(item.key())) {
+        Optional<Stored> stored = RecordChecksum.open(node.codec, item.record());
+        hasEntries |= stored.filter(row -> !row.indexEntries().isEmpty()).isPresent();
+        if (!add(batch, item.key(), stored)) {
+          batch.removeKey(item.key());
+        }
       }
     }
   }
@@ -81,12 +129,9 @@ public final class KeyIndex {
   /** Removes a record, whatever its state. */
   public void removeRecord(ArcStorage.Batch batch, Id id, String key) {
     batch.removeRecord(id, key);
-    removeKey(batch, key);
-  }
-
-  private static void removeKey(ArcStorage.Batch batch, String key) {
     if (!StorageKeys.isReserved(key)) {
       batch.removeKey(key);
+      doubtEntries(batch);
     }
   }
 
@@ -94,6 +139,7 @@ public final class KeyIndex {
   public void removeRecords(ArcStorage.Batch batch, Arc arc) {
     if (mayHaveRecords(arc)) {
       batch.putKey(STALE, 0);
+      doubtEntries(batch);
       boolean isFull = dropped.size() == MAX_DROPPED;
       if (isFull) {
         dropped.clear();
@@ -113,10 +159,11 @@ public final class KeyIndex {
    * record counts, so that a scan finds the damage instead of omitting the key.
    */
   public static boolean add(ArcStorage.Batch batch, Codec codec, String key, Bytes record) {
-    if (StorageKeys.isReserved(key)) {
-      return false;
-    }
-    Optional<Stored> stored = RecordChecksum.open(codec, record);
+    return !StorageKeys.isReserved(key) && add(batch, key, RecordChecksum.open(codec, record));
+  }
+
+  private static boolean add(ArcStorage.Batch batch, String key, Optional<Stored> stored) {
+    stored.ifPresent(row -> EntryWriter.putEntries(key, row, batch));
     boolean belongs = stored.map(Stored::isInKeyIndex).orElse(true);
     if (belongs) {
       batch.putKey(key, stored.map(Stored::indexedUntil).orElse(Stored.UNCERTAIN));

@@ -16,6 +16,7 @@ import io.kringle.replication.messages.stored.EntryWriter;
 import io.kringle.replication.messages.stored.Merging;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
+import io.kringle.replication.messages.stored.RowChange;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -204,6 +205,9 @@ public final class ReplicationContext extends RequestContext {
   public int write(Entry.Rows entry, long index, Arc range, ArcStorage.Batch batch) {
     for (int i = 0; i < entry.rows().size(); i++) {
       rowWritten(entry.rows().get(i).id());
+      if (entry.rows().get(i).has(RowChange.NEW_ENTRIES)) {
+        keyIndex.entryAdded();
+      }
     }
     for (int i = 0; i < entry.groups().size(); i++) {
       rowWritten(entry.groups().get(i).id());

@@ -10,6 +10,7 @@ import io.kringle.replication.backup.BackupServer;
 import io.kringle.replication.backup.RingBackups;
 import io.kringle.replication.backup.SetAsideReplicas;
 import io.kringle.replication.context.RequestContext;
+import io.kringle.replication.indexes.RingIndexes;
 import io.kringle.replication.ledgers.RingLedgers;
 import io.kringle.replication.records.RecordServer;
 import io.kringle.replication.records.RecordWrites;
@@ -44,6 +45,7 @@ public final class AllSubjects {
   // Suppliers would load these classes.
   private @Nullable RingLedgers ledgers;
   private @Nullable RingCollections collections;
+  private @Nullable RingIndexes indexes;
   private @Nullable HintTree hints;
   private @Nullable WatchClient watches;
   private @Nullable SetAsideReplicas setAside;
@@ -60,6 +62,7 @@ public final class AllSubjects {
             recordServer,
             writes,
             transactions,
+            this::indexes,
             (target, listener) -> watches().open(target, listener));
   }
 
@@ -75,6 +78,7 @@ public final class AllSubjects {
     RecordServer server = recordServer.orElseThrow();
     server.register();
     transactions.register(server);
+    indexes().register(records);
     ringLedgers().register();
     ringCollections().register();
     hints().register();
@@ -83,6 +87,13 @@ public final class AllSubjects {
     BackupServer backups = new BackupServer(client.server());
     backups.register(ringCollections().handlers);
     return backups;
+  }
+
+  RingIndexes indexes() {
+    if (indexes == null) {
+      indexes = new RingIndexes(client);
+    }
+    return indexes;
   }
 
   private RingLedgers ringLedgers() {

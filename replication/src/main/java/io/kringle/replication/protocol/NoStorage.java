@@ -56,6 +56,9 @@ public final class NoStorage implements ArcStorage {
   public void index(String prefix, String from, IndexVisitor visitor) {}
 
   @Override
+  public void index(KeyRange range, IndexVisitor visitor) {}
+
+  @Override
   public long count(Arc arc) {
     return 0;
   }

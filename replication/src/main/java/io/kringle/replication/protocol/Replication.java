@@ -378,6 +378,7 @@ public final class Replication {
     // Earlier writes would raise the sequence number by which the check detects an old disk.
     if (hasReplicas() && diskCheck.hasPassed()) {
       node.keyIndex.maintain();
+      subjects.indexes().maintain();
       node.pressure.probe();
       node.memberDisks.setCharges(node.spaceShares.charges());
     }

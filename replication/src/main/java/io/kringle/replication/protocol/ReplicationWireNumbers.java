@@ -14,6 +14,7 @@ import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.backup.BackupMessage;
 import io.kringle.replication.backup.CutMessage;
+import io.kringle.replication.indexes.SecondaryIndexMessage;
 import io.kringle.replication.ledgers.LedgerMessage;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DataReply;
@@ -63,7 +64,7 @@ import io.kringle.spi.RestorePlan;
 
 /**
  * Assigns the numbers that identify replication's message types on the wire: 100 to 199, 300 to
- * 349, 459 to 463, 500 to 569, and 921 to 923. It lists those of Raft, of requests and of the
+ * 349, 459 to 463, 500 to 597, and 921 to 923. It lists those of Raft, of requests and of the
  * stored formats; each subject adds its own. The ring registers {@code Peer} and {@code Endpoint}.
  */
 public final class ReplicationWireNumbers {
@@ -82,6 +83,7 @@ public final class ReplicationWireNumbers {
   public static void registerOnDemand(Schema schema) {
     registerRequests(schema);
     RecordMessage.register(schema);
+    SecondaryIndexMessage.register(schema);
     // A reference to a method of another class would load that class.
     schema
         .defer(PACKAGE + "transactions.", deferred -> TransactionMessage.register(deferred))

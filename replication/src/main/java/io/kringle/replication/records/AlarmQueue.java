@@ -42,13 +42,18 @@ final class AlarmQueue {
   void update(String key, StoredState state) {
     due.remove(key);
     if (state.attachment().isPresent()) {
-      state
-          .attachment()
-          .get()
-          .alarmTime(replica.clock.now())
-          .ifPresent(at -> due.put(new DueQueue.Due(at, key, 0)));
-      schedule(0);
+      state.attachment().get().alarmTime(replica.clock.now()).ifPresent(at -> set(key, at));
     }
+  }
+
+  /** Sets the arc's time at which the listener hears of a key next. */
+  void set(String key, long at) {
+    due.put(new DueQueue.Due(at, key, 0));
+    schedule(0);
+  }
+
+  void remove(String key) {
+    due.remove(key);
   }
 
   boolean hasDeadline() {

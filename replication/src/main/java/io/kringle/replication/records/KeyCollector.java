@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * <p>Invariant: {@code found} has every reported record below {@code cut}, and fits a page.
  */
-final class KeyCollector {
+public final class KeyCollector {
   /** The maximum size of the keys and values of a page. */
   private static final int MAX_BYTES = 4 << 20;
 
@@ -27,12 +27,12 @@ final class KeyCollector {
   private static final int MAX_REQUESTS = 100_000;
 
   private final OperationClient client;
-  private final KeyScan scan;
+  private final PageSource scan;
   private final ScanRounds rounds;
   private final Duration timeout;
   private final long lateAt;
   private final Consumer<Result<KeyScan.Page>> done;
-  private final TreeMap<String, KeyScan.Listed> found = new TreeMap<>(KeyScan.ORDER);
+  private final TreeMap<String, KeyScan.Listed> found;
   private long bytes;
   private long deadline;
   private int requests;
@@ -40,18 +40,23 @@ final class KeyCollector {
   /** The lowest key that was dropped because the page was full. */
   private Optional<String> cut = Optional.empty();
 
-  KeyCollector(
-      OperationClient client, KeyScan scan, Duration timeout, Consumer<Result<KeyScan.Page>> done) {
+  public KeyCollector(
+      OperationClient client,
+      PageSource scan,
+      Duration timeout,
+      Consumer<Result<KeyScan.Page>> done) {
     this.deadline = client.node.deadline(timeout);
     this.timeout = timeout;
     this.client = client;
     this.scan = scan;
-    this.rounds = new ScanRounds(client, scan, false, this::nextDeadline, this::take);
+    this.found = new TreeMap<>(scan.order());
+    this.rounds = new ScanRounds(client, scan, this::nextDeadline, this::take);
     this.lateAt = client.node.deadline(timeout.dividedBy(2));
     this.done = done;
   }
 
-  void collect() {
+  /** Reads the page. */
+  public void collect() {
     if (rounds.lowestUnread().isEmpty()) {
       client.later(done, Result.ok(new KeyScan.Page(List.of(), Optional.empty())));
       return;
@@ -70,11 +75,11 @@ final class KeyCollector {
   /** Whether a key could still be part of this page. */
   private boolean mayPrecedeEnd(String key) {
     boolean isFull = cut.isPresent() || found.size() == scan.limit();
-    return !isFull || KeyScan.ORDER.compare(key, found.lastKey()) <= 0;
+    return !isFull || scan.order().compare(key, found.lastKey()) <= 0;
   }
 
   private void take(KeyScan.Listed record) {
-    if (cut.filter(key -> KeyScan.ORDER.compare(record.key(), key) >= 0).isPresent()) {
+    if (cut.filter(key -> scan.order().compare(record.key(), key) >= 0).isPresent()) {
       return;
     }
     found.put(record.key(), record);
@@ -92,7 +97,7 @@ final class KeyCollector {
       collect();
       return;
     }
-    Optional<String> next = Stream.concat(unread.stream(), cut.stream()).min(KeyScan.ORDER);
+    Optional<String> next = Stream.concat(unread.stream(), cut.stream()).min(scan.order());
     List<KeyScan.Listed> records = List.copyOf(next.map(found::headMap).orElse(found).values());
     done.accept(Result.ok(new KeyScan.Page(records, next)));
   }

@@ -12,7 +12,6 @@ import io.kringle.replication.raft.Replica;
 import io.kringle.replication.records.RecordMessage.KeyPage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
-import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,13 +39,17 @@ final class KeyPageReader {
   KeyPageReader(Replica replica, RecordMessage.ScanRequest request, List<String> expired) {
     this.request = request;
     this.expired = expired;
-    Arc here = restOf(replica.range(), request.id());
-    this.ids = here.canSplit(request.to()) ? new Arc(here.from(), request.to()) : here;
+    this.ids = ArcShares.part(replica.range(), request.id(), request.to());
     this.limit = Math.min(request.limit(), KeyScan.MAX_LIMIT);
     this.now = replica.clock.now();
     boolean withValues = !request.keysOnly() && !request.countOnly();
     this.walk =
-        new KeyWalk(replica, ids, request.countOnly() ? limit : share(), withValues, this::list);
+        new KeyWalk(
+            replica,
+            ids,
+            request.countOnly() ? limit : ArcShares.of(ids, limit),
+            withValues,
+            this::list);
     walk.limitKeys(request.countOnly() ? KeyWalk.MAX_KEYS : limit + SPARE_KEYS);
     if (!withValues && replica.node.keyIndex.isExact(ids)) {
       walk.trustIndex(now, !request.countOnly(), this::addKey);
@@ -54,12 +57,6 @@ final class KeyPageReader {
     if (request.withAlarms()) {
       walk.withAlarms();
     }
-  }
-
-  /** Returns the rest of the arc from {@code id} on, without wrapping around. */
-  private static Arc restOf(Arc arc, Id id) {
-    boolean wraps = arc.isCircle() || arc.to().compareTo(id) <= 0;
-    return new Arc(id, wraps ? Id.ZERO : arc.to());
   }
 
   /** Reads the page, once. The reader may be that of a dry run. */
@@ -79,16 +76,6 @@ final class KeyPageReader {
   boolean reportDamage() {
     walk.reportDamage();
     return walk.isDamaged();
-  }
-
-  /**
-   * Returns how many of the page's keys these ids rarely exceed: ids are hashes, so that number is
-   * binomial, and this is its mean plus at least two standard deviations.
-   */
-  private int share() {
-    double mean =
-        limit * (ids.isCircle() ? 1 : (ids.to().minus(ids.from()).high() >>> 1) * 0x1p-63);
-    return Math.min(limit, 1 + (int) (mean + 2 * Math.sqrt(mean)));
   }
 
   private boolean list(String key, StoredState state) {

@@ -1,6 +1,7 @@
 package io.kringle.replication.records;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.FairShare;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -10,8 +11,10 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Dropped;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply;
+import io.kringle.replication.messages.stored.ArcIndex;
 import io.kringle.replication.messages.stored.ArcMarks;
 import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.messages.stored.IndexEntries;
 import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.LargeRecord;
 import io.kringle.replication.messages.stored.RowChange;
@@ -21,6 +24,7 @@ import io.kringle.replication.messages.stored.Stored;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.Replica;
 import io.kringle.ring.Id;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -91,7 +95,12 @@ public record ProposedRecord(
 
   /** Returns an upper bound of the size of the record after a write of this size. */
   public long maxBytes(int writeBytes) {
-    return bytes(state) + OPERATION_BYTES + (long) writeBytes;
+    long entries = 2L * IndexEntries.bytes(row.indexEntries());
+    List<ArcIndex> indexes = leader.overlay.marks().indexes();
+    for (int i = 0; i < indexes.size(); i++) {
+      entries += indexes.get(i).definition().covers(key) ? IndexEntries.MAX_BYTES : 0;
+    }
+    return bytes(state) + OPERATION_BYTES + entries + writeBytes;
   }
 
   private int bytes(StoredState of) {
@@ -126,10 +135,14 @@ public record ProposedRecord(
   public int write(
       RecordMessage.WriteRequest request, Write write, WriteOutcome outcome, long now) {
     long index = leader.overlay.lastIndex();
+    // A gateway names the payers of effects itself.
+    String token =
+        write.postings().isEmpty() ? FairShare.ANONYMOUS : leader.replica.node.callers.token();
+    Write charged = token.equals(FairShare.ANONYMOUS) ? write : write.paidBy(token);
     replace(
         state
             .asOf(now, index, leader.overlay.marks())
-            .after(index, now, request.op(), request.endedBefore(), write, outcome));
+            .after(index, now, request.op(), request.endedBefore(), charged, outcome));
     return state.attachedBytes()
         + OPERATION_BYTES * state.done().size()
         + state
@@ -141,18 +154,46 @@ public record ProposedRecord(
   /** Proposes a tombstone if the record has expired. */
   void expire(long now) {
     if (state.isExpired(now)) {
-      replace(state.asOf(now, leader.overlay.reserve(bytes(state)), leader.overlay.marks()));
+      replace(state.asOf(now, leader.overlay.reserve(maxBytes(0)), leader.overlay.marks()));
     }
   }
 
   /** Proposes a new state, in the entry that has been reserved. */
   public void replace(StoredState after) {
+    List<ArcIndex> indexes = leader.overlay.marks().indexes();
+    if (indexes.isEmpty()) {
+      replace(after, List.of());
+    } else if (after.value().equals(state.value()) && staged(after).equals(staged(state))) {
+      replace(after, row.indexEntries());
+    } else {
+      replace(after, IndexEntries.of(indexes, key, after));
+    }
+  }
+
+  private static Optional<Bytes> staged(StoredState of) {
+    return of.intent().flatMap(Intent::value);
+  }
+
+  /** Proposes the entries in secondary indexes that the record should have, if it has others. */
+  public boolean reindex() {
+    List<String> entries = IndexEntries.of(leader.overlay.marks().indexes(), key, state);
+    boolean differs = !entries.equals(row.indexEntries());
+    if (differs) {
+      replace(
+          state.rewrittenIn(leader.overlay.reserve(maxBytes(IndexEntries.bytes(entries)))),
+          entries);
+    }
+    return differs;
+  }
+
+  private void replace(StoredState after, List<String> entries) {
     Overlay overlay = leader.overlay;
-    overlay.count(bytes(after));
+    overlay.count(
+        (long) bytes(after) + IndexEntries.bytes(entries) + IndexEntries.bytes(row.indexEntries()));
     if (state.value().isPresent() && after.value().isEmpty()) {
       overlay.freesSpace();
     }
-    Optional<Bytes> staged = after.intent().flatMap(Intent::value);
+    Optional<Bytes> staged = staged(after);
     long valueRow = store(after.value(), 0);
     long stagedRow = store(staged, valueRow);
     if (row instanceof LargeRecord before) {
@@ -163,12 +204,21 @@ public record ProposedRecord(
       }
     }
     Stored next = after;
-    if (valueRow != 0 || stagedRow != 0) {
+    if (valueRow != 0 || stagedRow != 0 || !entries.isEmpty()) {
       StoredState rest =
           LargeRecord.withValues(after, stub(after.value(), valueRow), stub(staged, stagedRow));
-      next = new LargeRecord(rest, valueRow, stagedRow);
+      next = new LargeRecord(rest, valueRow, stagedRow, entries);
     }
-    overlay.put(id, key, next, flags(after));
+    boolean hasNewEntries =
+        !entries.isEmpty()
+            && !(row.indexEntries().containsAll(entries)
+                && row.entriesUntil() == next.entriesUntil());
+    overlay.put(
+        id,
+        key,
+        next,
+        flags(after) | (hasNewEntries ? RowChange.NEW_ENTRIES : 0),
+        row.indexEntries());
   }
 
   private static Optional<Bytes> stub(Optional<Bytes> value, long number) {

@@ -24,6 +24,7 @@ public final class RecordLeader implements LeaderDuty {
 
   public final HeldRequests held;
   public final WriteReceipts receipts;
+  public final OutboxLeader outboxes;
   private final RecordWriter writer;
   private final ExpiryQueue expiry;
   private final AlarmQueue alarms;
@@ -31,7 +32,8 @@ public final class RecordLeader implements LeaderDuty {
   RecordInterceptor interceptor = write -> false;
   private boolean interceptsAll;
 
-  RecordLeader(ArcLeader leader, Records.AlarmListener alarmListener) {
+  RecordLeader(
+      ArcLeader leader, Records.AlarmListener alarmListener, Records.AlarmListener outboxListener) {
     Replica replica = leader.replica;
     this.leader = leader;
     this.held = new HeldRequests(replica.node.world, replica.node.callers);
@@ -40,6 +42,7 @@ public final class RecordLeader implements LeaderDuty {
     this.reader = new RecordReader(leader, this);
     this.expiry = new ExpiryQueue(leader);
     this.alarms = new AlarmQueue(replica, leader.leadership, alarmListener);
+    this.outboxes = new OutboxLeader(leader, outboxListener);
     this.tombstones = new TombstoneCollector(replica, leader.overlay);
   }
 
@@ -85,6 +88,12 @@ public final class RecordLeader implements LeaderDuty {
     whenLoaded(id, read.key(), () -> leader.confirm(request, done), done);
   }
 
+  void readOutbox(RecordMessage.ReadOutbox read, Consumer<ClientMessage.Reply> done) {
+    Id id = Id.ofKey(read.key());
+    ReadQueue.Read request = leader.unlessClosed(reply -> reader.readOutbox(id, read.key(), reply));
+    whenLoaded(id, read.key(), () -> leader.confirm(request, done), done);
+  }
+
   /** Starts a request once the rows of its record are in memory, after the earlier ones. */
   public void whenLoaded(Id id, String key, Runnable start, Consumer<ClientMessage.Reply> done) {
     leader.inOrder(
@@ -109,7 +118,7 @@ public final class RecordLeader implements LeaderDuty {
 
   @Override
   public void applied(List<DecodedRow> rows) {
-    track(rows);
+    track(rows, false);
     // Before the replies, which may let a local transaction prepare the key again.
     for (int i = 0; i < rows.size() && !held.isEmpty(); i++) {
       if (LargeRecord.stateOf(rows.get(i).value())
@@ -120,12 +129,13 @@ public final class RecordLeader implements LeaderDuty {
     }
   }
 
-  private void track(List<DecodedRow> rows) {
+  private void track(List<DecodedRow> rows, boolean isSwept) {
     for (int i = 0; i < rows.size(); i++) {
       StoredState state = LargeRecord.stateOf(rows.get(i).value()).orElse(null);
       if (state != null) {
         expiry.update(rows.get(i).key(), state);
         alarms.update(rows.get(i).key(), state);
+        outboxes.update(rows.get(i).key(), state, isSwept);
       }
     }
   }
@@ -141,21 +151,30 @@ public final class RecordLeader implements LeaderDuty {
 
   @Override
   public boolean needsSweep() {
-    return expiry.needsSweep() || alarms.needsSweep() || receipts.needsSweep();
+    return expiry.needsSweep()
+        || alarms.needsSweep()
+        || outboxes.alarms.needsSweep()
+        || receipts.needsSweep();
   }
 
   @Override
   public void sweepBegins() {
     expiry.sweepBegins();
     alarms.sweepBegins();
+    outboxes.alarms.sweepBegins();
     receipts.sweepBegins();
   }
 
   @Override
   public void sweep(List<DecodedRow> rows) {
-    track(rows);
+    track(rows, true);
     tombstones.collect(rows);
     receipts.sweep(rows);
+  }
+
+  @Override
+  public void reset() {
+    outboxes.clear();
   }
 
   @Override
@@ -167,5 +186,6 @@ public final class RecordLeader implements LeaderDuty {
   public void end() {
     expiry.end();
     alarms.end();
+    outboxes.alarms.end();
   }
 }

@@ -1,13 +1,18 @@
 package io.kringle.replication.records;
 
+import io.kringle.RetryPolicy;
 import io.kringle.common.Bytes;
 import io.kringle.common.FairShare;
 import io.kringle.common.Ranges;
 import io.kringle.common.access.GatewayCallers;
 import io.kringle.common.access.Grant;
 import io.kringle.replication.Edit;
+import io.kringle.replication.Effect;
 import io.kringle.replication.KeyScan;
+import io.kringle.replication.Outboxes;
+import io.kringle.replication.Posting;
 import io.kringle.replication.Records;
+import io.kringle.replication.TaskTerms;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
@@ -19,7 +24,6 @@ import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.timing.SlowLog;
 import io.kringle.ring.Added;
-import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -90,6 +94,21 @@ public sealed interface RecordMessage extends ClientMessage {
     public Records.Attached attached() {
       return new Records.Attached(
           record.versioned(), data, Duration.ofMillis(ageMillis), hasOutlivedValue);
+    }
+  }
+
+  /** Requests a linearizable read of the outbox of one key. */
+  record ReadOutbox(String key) implements RecordMessage, SentOnce {
+    public ReadOutbox {
+      FieldRanges.require(FieldRanges.validateKey(key));
+    }
+  }
+
+  /** The reply to {@link ReadOutbox}. */
+  record OutboxReply(Outboxes.Content outbox) implements RecordMessage, Reply {
+    @Override
+    public long valueBytes() {
+      return Posting.bytes(outbox.postings());
     }
   }
 
@@ -234,7 +253,9 @@ public sealed interface RecordMessage extends ClientMessage {
     @Override
     public int bytes() {
       int envelope = ENVELOPE_BYTES + MAX_UTF_8 * token.length();
-      return write.is(Edit.Prepare.class) || write.is(Edit.Attach.class)
+      return write.is(Edit.Prepare.class)
+              || write.is(Edit.Attach.class)
+              || !write.postings().isEmpty()
           ? envelope + FieldRanges.bytes(write)
           : envelope + MAX_UTF_8 * key().length() + write.value().map(Bytes::size).orElse(0);
     }
@@ -317,10 +338,9 @@ public sealed interface RecordMessage extends ClientMessage {
       FieldRanges.require(next.flatMap(FieldRanges::validateStart));
     }
 
-    /** Whether this is a valid reply to a request for these ids and this start key. */
-    public boolean advances(Arc ids, String from) {
-      return (end.equals(ids.to()) || ids.canSplit(end))
-          && next.filter(key -> KeyScan.ORDER.compare(key, from) <= 0).isEmpty();
+    /** Returns the content. */
+    PageSource.Share share() {
+      return new PageSource.Share(records, count, end, next);
     }
 
     @Override
@@ -344,7 +364,16 @@ public sealed interface RecordMessage extends ClientMessage {
         .addCarried(344, KeyPage.class)
         .add(349, UpdateAttempt.class)
         .addCarried(528, ReadAttached.class)
-        .addCarried(529, AttachedReply.class);
+        .addCarried(529, AttachedReply.class)
+        .addCarried(571, ReadOutbox.class)
+        .addCarried(572, OutboxReply.class)
+        .add(573, Outboxes.Content.class)
+        .add(574, Edit.Sent.class)
+        .add(575, Posting.class)
+        .add(576, Effect.class)
+        .add(577, Effect.Destination.class)
+        .add(578, TaskTerms.class)
+        .add(579, RetryPolicy.class);
     RecordPermissions.declare(schema);
   }
 }

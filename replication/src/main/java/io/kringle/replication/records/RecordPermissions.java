@@ -1,11 +1,13 @@
 package io.kringle.replication.records;
 
+import static io.kringle.common.access.Role.PUBLISH;
 import static io.kringle.common.access.Role.READ;
 import static io.kringle.common.access.Role.WRITE;
 
 import io.kringle.Names;
 import io.kringle.common.access.Grant;
 import io.kringle.replication.Edit;
+import io.kringle.replication.Posting;
 import io.kringle.replication.records.RecordMessage.Read;
 import io.kringle.replication.records.RecordMessage.ReadAll;
 import io.kringle.replication.records.RecordMessage.ReadStale;
@@ -54,13 +56,19 @@ public final class RecordPermissions {
 
   /** Whoever can write Kringle's own records can create an access token. */
   public static Requirement write(WriteRequest request) {
+    if (request.write().is(Edit.Attach.class) || request.write().is(Edit.Sent.class)) {
+      return Requirement.rule(
+          "for writes that leave attachments and outboxes alone", sender -> false);
+    }
+    Requirement effects = Requirement.each(request.write().postings(), RecordPermissions::post);
+    if (request.write().isSpare() && request.update().isEmpty()) {
+      return Requirement.role(PUBLISH).and(effects);
+    }
     Requirement write =
         Requirement.rule(
                 "for keys outside " + Names.INTERNAL, sender -> !request.write().isInternal())
-            .and(Requirement.key(request.key(), WRITE));
-    if (request.write().is(Edit.Attach.class)) {
-      return Requirement.rule("for writes without an attachment", sender -> false);
-    }
+            .and(Requirement.key(request.key(), WRITE))
+            .and(effects);
     if (request.write().is(Edit.Prepare.class)) {
       // A leader that recovers the transaction writes to these keys on the client's behalf.
       write =
@@ -69,5 +77,14 @@ public final class RecordPermissions {
     }
     // The conflict of an update returns the record.
     return request.update().isPresent() ? write.and(read(request.key())) : write;
+  }
+
+  /** A member sends the effects, and changes the related outboxes, on the client's behalf. */
+  private static Requirement post(Posting posting) {
+    String name = posting.to().name();
+    return (posting.to().isQueue()
+            ? Requirement.name(name, PUBLISH)
+            : Requirement.topic(name, PUBLISH))
+        .and(Requirement.each(posting.related(), key -> Requirement.key(key, WRITE)));
   }
 }

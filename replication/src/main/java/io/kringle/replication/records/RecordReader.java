@@ -3,12 +3,15 @@ package io.kringle.replication.records;
 import io.kringle.common.Bytes;
 import io.kringle.common.Callbacks;
 import io.kringle.replication.KeyScan;
+import io.kringle.replication.Outboxes;
+import io.kringle.replication.Posting;
 import io.kringle.replication.Reads;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.context.BackgroundReads.Priority;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.DataReply.ReadReply;
+import io.kringle.replication.messages.stored.Intent;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.raft.Replica;
@@ -47,7 +50,8 @@ public final class RecordReader {
     this.records = records;
   }
 
-  void read(Id id, String key, Consumer<Reply> done) {
+  /** Reads a record, and waits for its intent for a while. */
+  public void read(Id id, String key, Consumer<Reply> done) {
     read(id, key, replica.node.world.now() + HeldRequests.MAX_HOLD_NANOS, done);
   }
 
@@ -64,6 +68,21 @@ public final class RecordReader {
           } else {
             done.accept(reply);
           }
+        });
+  }
+
+  void readOutbox(Id id, String key, Consumer<Reply> done) {
+    find(id, key, done)
+        .ifPresent(state -> {
+          long staged =
+              state.intent().flatMap(Intent::write).stream()
+                  .flatMap(write -> write.postings().stream())
+                  .mapToLong(Posting::transaction)
+                  .findFirst()
+                  .orElse(0);
+          done.accept(
+              new RecordMessage.OutboxReply(
+                  new Outboxes.Content(state.outbox(), staged, replica.marks().lastVersion(0))));
         });
   }
 

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads key-value records from their rows, and joins a {@link LargeRecord} with its values.
@@ -86,7 +87,12 @@ public final class RecordRows {
     if (row.isEmpty()) {
       return Optional.of(StoredState.absent(marks));
     }
-    Stored stored = RecordChecksum.open(codec, row.get()).orElse(null);
+    return whole(codec, reader, id, RecordChecksum.open(codec, row.get()).orElse(null));
+  }
+
+  /** Returns the state in a row with its values; empty if any of that is corrupt. */
+  public static Optional<StoredState> whole(
+      Codec codec, StorageReader reader, Id id, @Nullable Stored stored) {
     if (stored instanceof LargeRecord large) {
       return join(
           large,

@@ -28,6 +28,7 @@ public final class RecordServer {
   private final RaftGroups groups;
 
   Records.AlarmListener alarmListener = (key, done) -> done.run();
+  Records.AlarmListener outboxListener = (key, done) -> done.run();
 
   public RecordServer(OperationServer server) {
     this.node = server.node;
@@ -38,8 +39,16 @@ public final class RecordServer {
   /** Registers the leader and the requests. */
   public void register() {
     groups.subjects.addMender((range, batch) -> RecordRows.mend(node, range, batch));
-    groups.subjects.addDuty(
-        leader -> new RecordLeader(leader, (key, done) -> alarmListener.onAlarm(key, done)));
+    groups.subjects.addDuty(leader ->
+        new RecordLeader(
+            leader,
+            (key, done) -> alarmListener.onAlarm(key, done),
+            (key, done) -> outboxListener.onAlarm(key, done)));
+    server.onLeader(
+        RecordMessage.ReadOutbox.class,
+        read -> Id.ofKey(read.key()),
+        RecordLeader.class,
+        RecordLeader::readOutbox);
     server.on(RecordMessage.Read.class, this::read);
     server.onLeader(
         RecordMessage.ReadAttached.class,

@@ -52,6 +52,7 @@ public final class RecordWriter {
   private static Proposals.Demand demand(Write write, String token) {
     return write.value().isPresent()
             || (write.is(Edit.Attach.class) && !token.equals(FairShare.ANONYMOUS))
+            || !write.postings().isEmpty()
             || write.is(Edit.Increment.class)
             || write.is(Edit.RaiseFence.class)
         ? Proposals.Demand.DATA
@@ -83,7 +84,7 @@ public final class RecordWriter {
     }
 
     private void propose() {
-      isIntercepted |= !request.write().is(Edit.Settle.class) && records.intercepts(request);
+      isIntercepted |= !request.write().isFinishing() && records.intercepts(request);
       if (isIntercepted && records.interceptor.intercepts(this)) {
         return;
       }
@@ -119,7 +120,7 @@ public final class RecordWriter {
         return;
       }
       Optional<ClientMessage.Reply> reply = record.replyToDuplicate(request);
-      if (reply.isEmpty() && record.isLocked() && !write.is(Edit.Settle.class)) {
+      if (reply.isEmpty() && record.isLocked() && !write.isFinishing()) {
         onLocked(record);
         return;
       }
@@ -127,6 +128,9 @@ public final class RecordWriter {
           reply.isPresent()
               ? reply
               : proposals.refusal(demand(write, request.token()), request.token(), 1);
+      if (reply.isEmpty() && !write.postings().isEmpty()) {
+        reply = records.outboxes.refusal(record, write);
+      }
       if (reply.isPresent()) {
         accept(reply.get());
       } else {

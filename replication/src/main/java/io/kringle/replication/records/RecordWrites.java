@@ -115,7 +115,7 @@ public final class RecordWrites {
     if (outcome instanceof WriteOutcome.TooLarge large && !write.is(Edit.Prepare.class)) {
       return Result.failed(
           Failure.Kind.TOO_LARGE,
-          "%s would have %d bytes with the data of its entity; the maximum is %d"
+          "%s would have %d bytes with the data of its entity or its outbox; the maximum is %d"
               .formatted(
                   Names.abbreviate(write.key()),
                   large.bytes(),

@@ -4,7 +4,9 @@ import io.kringle.Names;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
+import io.kringle.replication.Indexes;
 import io.kringle.replication.KeyScan;
+import io.kringle.replication.Outboxes;
 import io.kringle.replication.Records;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Transactions;
@@ -31,6 +33,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -42,6 +45,7 @@ public final class RingRecords implements Records {
   private final Optional<RecordServer> server;
   private final RecordWrites writes;
   private final Transactions transactions;
+  private final Supplier<Indexes> indexes;
   private final BiFunction<WatchTarget, WatchListener, Result<Watch>> watches;
 
   /** The number of unanswered requests in batches. */
@@ -53,7 +57,9 @@ public final class RingRecords implements Records {
       Optional<RecordServer> server,
       RecordWrites writes,
       Transactions transactions,
+      Supplier<Indexes> indexes,
       BiFunction<WatchTarget, WatchListener, Result<Watch>> watches) {
+    this.indexes = indexes;
     this.node = client.node;
     this.client = client;
     this.server = server;
@@ -117,7 +123,7 @@ public final class RingRecords implements Records {
 
   /** Members enforce the rule for clients too, but this tells the caller the way out at once. */
   private Optional<Failure> violation(Write write) {
-    if (write.isInternal() && node.self().isClient()) {
+    if (write.isInternal() && !write.isSpare() && node.self().isClient()) {
       return Optional.of(
           Failure.of(
               Failure.Kind.INVALID,
@@ -236,7 +242,7 @@ public final class RingRecords implements Records {
   @Override
   public void scan(KeyScan scan, Duration timeout, Consumer<Result<KeyScan.Page>> done) {
     if (passes(ofScan(scan), done)) {
-      new KeyCollector(client, scan, timeout, done).collect();
+      new KeyCollector(client, new KeyPages(scan, false), timeout, done).collect();
     }
   }
 
@@ -244,7 +250,8 @@ public final class RingRecords implements Records {
   public void count(String prefix, String from, Duration timeout, Consumer<Result<Long>> done) {
     KeyScan scan = new KeyScan(prefix, from, KeyScan.MAX_LIMIT, true);
     if (passes(ofScan(scan), done)) {
-      new ScanRounds(client, scan, true, () -> node.deadline(timeout), record -> {}).countAll(done);
+      new ScanRounds(client, new KeyPages(scan, true), () -> node.deadline(timeout), record -> {})
+          .countAll(done);
     }
   }
 
@@ -283,6 +290,16 @@ public final class RingRecords implements Records {
   @Override
   public Transactions transactions() {
     return transactions;
+  }
+
+  @Override
+  public Outboxes outboxes() {
+    return new RingOutboxes(client, server);
+  }
+
+  @Override
+  public Indexes indexes() {
+    return indexes.get();
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.kringle.replication.records;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.KeyScan;
-import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.requests.ArcWalk;
 import io.kringle.replication.requests.OperationClient;
 import io.kringle.ring.Arc;
@@ -20,19 +19,18 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Reads the keys with a prefix from all Raft leaders, in rounds of concurrent requests.
+ * Reads a sorted listing from all Raft leaders, in rounds of concurrent requests.
  *
  * <p>Invariant: each pair of id and key is either reported, or in exactly one part. The parts only
  * approximate the arcs: a reply says which ids it covers, so splits and merges lose nothing.
  */
-final class ScanRounds {
+public final class ScanRounds {
 
-  private static final Failure UNEXPECTED =
+  public static final Failure UNEXPECTED =
       Failure.of(Failure.Kind.REFUSED, "unexpected reply from the leader to a scan");
 
   private final OperationClient client;
-  private final KeyScan scan;
-  private final boolean countOnly;
+  private final PageSource scan;
   private final LongSupplier deadline;
   private final Consumer<KeyScan.Listed> each;
 
@@ -51,15 +49,13 @@ final class ScanRounds {
    * @param deadline gives the deadline of each request
    * @param each receives the records, in no particular order
    */
-  ScanRounds(
+  public ScanRounds(
       OperationClient client,
-      KeyScan scan,
-      boolean countOnly,
+      PageSource scan,
       LongSupplier deadline,
       Consumer<KeyScan.Listed> each) {
     this.client = client;
     this.scan = scan;
-    this.countOnly = countOnly;
     this.deadline = deadline;
     this.each = each;
 
@@ -78,11 +74,11 @@ final class ScanRounds {
 
   /** Returns the key below which all records have been reported; empty if all have been. */
   Optional<String> lowestUnread() {
-    return unread.stream().map(Part::from).min(KeyScan.ORDER);
+    return unread.stream().map(Part::from).min(scan.order());
   }
 
   /** Runs rounds until all keys are counted. */
-  void countAll(Consumer<Result<Long>> done) {
+  public void countAll(Consumer<Result<Long>> done) {
     if (unread.isEmpty()) {
       done.accept(Result.ok(count));
     } else {
@@ -110,21 +106,14 @@ final class ScanRounds {
     Arc ids = part.ids();
     client.execute(
         ids.from(),
-        new RecordMessage.ScanRequest(
-            ids.from(),
-            ids.to(),
-            scan.prefix(),
-            part.from(),
-            scan.limit(),
-            scan.keysOnly(),
-            countOnly,
-            scan.withAlarms()),
+        scan.request(ids, part.from()),
         deadline.getAsLong(),
         result -> {
           if (hasFailed) {
             return;
           }
-          Result<ArcWalk.Piece<Integer>> piece = result.then(reply -> take(part, reply));
+          Result<ArcWalk.Piece<Integer>> piece =
+              result.then(scan::read).then(page -> take(part, page));
           if (piece instanceof Result.Failed<ArcWalk.Piece<Integer>> failure) {
             hasFailed = true;
             failed.accept(failure.failure());
@@ -134,8 +123,9 @@ final class ScanRounds {
         });
   }
 
-  private Result<ArcWalk.Piece<Integer>> take(Part part, ClientMessage.Reply reply) {
-    if (reply instanceof RecordMessage.KeyPage page && page.advances(part.ids(), part.from())) {
+  private Result<ArcWalk.Piece<Integer>> take(Part part, PageSource.Share page) {
+    if ((page.end().equals(part.ids().to()) || part.ids().canSplit(page.end()))
+        && page.next().filter(key -> scan.order().compare(key, part.from()) <= 0).isEmpty()) {
       Arc covered = new Arc(part.ids().from(), page.end());
       page.next().ifPresent(next -> unread.add(new Part(covered, next)));
       page.records().forEach(each);

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -83,7 +84,10 @@ record AtomicWriter(ArcLeader leader, RecordLeader records, KnownIntents intents
           writes.stream().mapToInt(FieldRanges::bytes).sum()
               + keys.stream().mapToInt(key -> KEY_BYTES + key.length()).sum();
       this.demand =
-          writes.stream().anyMatch(write -> write.value().isPresent()) ? Demand.DATA : Demand.NONE;
+          writes.stream()
+                  .anyMatch(write -> write.value().isPresent() || !write.postings().isEmpty())
+              ? Demand.DATA
+              : Demand.NONE;
     }
 
     void dryRun(StorageReader reader) {
@@ -114,12 +118,21 @@ record AtomicWriter(ArcLeader leader, RecordLeader records, KnownIntents intents
               .get(0)
               .replyToDuplicate(first)
               .map(this::repeated)
-              .or(() -> leader.proposals.refusal(demand, token, 1));
+              .or(() -> leader.proposals.refusal(demand, token, 1))
+              .or(this::fullOutbox);
       if (reply.isPresent()) {
         done.accept(reply.get());
       } else if (!waitsForIntent()) {
         decide(op);
       }
+    }
+
+    private Optional<Reply> fullOutbox() {
+      return IntStream.range(0, Math.min(writes.size(), found.size()))
+          .filter(i -> !writes.get(i).postings().isEmpty())
+          .mapToObj(i -> records.outboxes.refusal(found.get(i), writes.get(i)))
+          .flatMap(Optional::stream)
+          .findFirst();
     }
 
     /** Reads the leading records that can share an entry; returns false if one is corrupt. */

@@ -6,6 +6,7 @@ import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.DecodedRow;
 import io.kringle.replication.arcs.leader.LeaderDuty;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.raft.ReadQueue;
 import io.kringle.replication.watches.HintMessage.ArcReport;
 import io.kringle.replication.watches.HintMessage.CollectArc;
@@ -99,7 +100,8 @@ final class WatchLeader implements LeaderDuty {
 
   private static boolean mayHaveRecords(StorageReader reader, Arc arc, String prefix) {
     List<String> keys = new ArrayList<>();
-    reader.keys(prefix, "", key -> keys.add(key) && keys.size() < MAX_KEYS);
+    reader.keys(
+        prefix, "", key -> !StorageKeys.isReserved(key) && keys.add(key) && keys.size() < MAX_KEYS);
     return keys.size() == MAX_KEYS || keys.stream().map(Id::ofKey).anyMatch(arc::contains);
   }
 }

@@ -45,7 +45,8 @@ final class BackupRowsTest {
             Optional.empty(),
             fence,
             Optional.empty(),
-            Optional.empty()));
+            Optional.empty(),
+            List.of()));
   }
 
   private static Row head(long first, long last, long total) {

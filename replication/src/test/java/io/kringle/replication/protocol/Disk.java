@@ -418,6 +418,18 @@ public final class Disk {
     }
 
     @Override
+    public void index(KeyRange range, IndexVisitor visitor) {
+      var keys =
+          range.isDescending() ? tables.keys.descendingKeySet() : tables.keys.navigableKeySet();
+      for (String key : keys.stream().filter(range::contains).toList()) {
+        rows++;
+        if (!visitor.visit(key, tables.keys.getOrDefault(key, 0L))) {
+          return;
+        }
+      }
+    }
+
+    @Override
     public void index(String prefix, String from, IndexVisitor visitor) {
       for (String key :
           tables

@@ -124,6 +124,11 @@ public final class DiskCache {
     }
 
     @Override
+    public void index(KeyRange range, IndexVisitor visitor) {
+      disk.index(range, visitor);
+    }
+
+    @Override
     public long count(Arc arc) {
       return disk.count(arc);
     }

@@ -70,6 +70,9 @@ final class SalvageTest {
     public void index(String prefix, String from, IndexVisitor visitor) {}
 
     @Override
+    public void index(KeyRange range, IndexVisitor visitor) {}
+
+    @Override
     public long count(Arc arc) {
       return 0;
     }

@@ -20,6 +20,7 @@ import io.kringle.workloads.store.RestoreDriver;
 import io.kringle.workloads.store.StoreDriver;
 import io.kringle.workloads.tasks.CallsDriver;
 import io.kringle.workloads.tasks.TasksDriver;
+import io.kringle.workloads.transactions.OrdersDriver;
 import io.kringle.workloads.transactions.TransactionsDriver;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,8 @@ public final class Workloads {
           SagasDriver.PROVIDER,
           TasksDriver.PROVIDER,
           TransactionsDriver.PROVIDER,
-          EntitiesDriver.PROVIDER);
+          EntitiesDriver.PROVIDER,
+          OrdersDriver.PROVIDER);
 
   private static final List<Driver.Provider> LIFECYCLE_DRIVERS =
       Stream.concat(Stream.of(RestoreDriver.PROVIDER), DRIVERS.stream()).toList();
@@ -95,6 +97,7 @@ public final class Workloads {
           FoundingRun.WORKLOAD,
           LeasesDriver.WORKLOAD,
           LIFECYCLE,
+          OrdersDriver.WORKLOAD,
           PowerDriver.WORKLOAD,
           SagasDriver.WORKLOAD,
           TasksDriver.WORKLOAD,

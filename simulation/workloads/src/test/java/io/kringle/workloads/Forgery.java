@@ -55,7 +55,8 @@ public final class Forgery {
               marks.reserved(),
               marks.hasTransactions(),
               marks.versionBase(),
-              marks.possibleLoss());
+              marks.possibleLoss(),
+              List.of());
       return Bytes.of(
           codec.encode(
               new Entry.Rows(

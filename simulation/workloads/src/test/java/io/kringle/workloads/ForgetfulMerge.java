@@ -179,7 +179,8 @@ public final class ForgetfulMerge implements WorldFilter {
               state.contentType(),
               fence,
               state.intent(),
-              state.attachment());
+              state.attachment(),
+              state.outbox());
       batch.putRecord(record.id(), record.key(), RecordChecksum.close(codec, forgetful));
     }
   }

@@ -67,6 +67,11 @@ public class ForwardingStorage implements ArcStorage {
   }
 
   @Override
+  public void index(KeyRange range, IndexVisitor visitor) {
+    storage.index(range, visitor);
+  }
+
+  @Override
   public View view() {
     return storage.view();
   }

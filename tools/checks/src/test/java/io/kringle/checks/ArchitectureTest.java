@@ -114,11 +114,11 @@ final class ArchitectureTest {
 
   /** The packages of replication that each serve one. */
   private static final List<String> SUBJECTS =
-      List.of("records", "transactions", "watches", "ledgers", "backup", "service");
+      List.of("records", "indexes", "transactions", "watches", "ledgers", "backup", "service");
 
   /** The types of the subjects that lie outside their packages: their APIs and their formats. */
   private static final String TYPES_OF_SUBJECTS =
-      "io[.]kringle[.]replication[.](Records|Write|WriteOutcome|Edit|Versioned|KeyScan|UpdateAttempt|Transactions|Watch.*|Ledger.*|Backups|Item.*"
+      "io[.]kringle[.]replication[.](Records|Indexes|Outboxes|Posting|Effect|TaskTerms|Write|WriteOutcome|Edit|Versioned|KeyScan|UpdateAttempt|Transactions|Watch.*|Ledger.*|Backups|Item.*"
           + "|CollectionKind|CommandId|Suspen.*"
           + "|messages[.](DataReply|ClientMessage[$](Locked|Restoring)|stored[.](StoredState|Intent|Attachment|Ledger.*|Receipt|RestoreMark|Collection.*|Counter.*|Stored[$].*|LargeRecord)))([$].*)?";
 
@@ -322,7 +322,7 @@ final class ArchitectureTest {
             "io.kringle.tasks.protocol.partition.(PartitionState|ScheduleRunner)([$].*)?")
         .and()
         .haveNameNotMatching(
-            ".*[.](BackupClock|Recoveries|EmptyDeclaration|SlowLog|LedgerLeader|GroupDispatcher|AnycastOffers[$]Round)")
+            ".*[.](BackupClock|Recoveries|EmptyDeclaration|SlowLog|LedgerLeader|GroupDispatcher|LeaseServer|Leadership|AnycastOffers[$]Round)")
         .and()
         .haveNameNotMatching("io.kringle.testing.SimulatedPlatform[$]VirtualClock")
         .should()

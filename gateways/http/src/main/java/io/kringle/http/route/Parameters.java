@@ -42,6 +42,12 @@ public final class Parameters {
     return parameters;
   }
 
+  static Parameters of(Map<String, String> values) {
+    Parameters parameters = new Parameters();
+    parameters.values.putAll(values);
+    return parameters;
+  }
+
   Parameters without(String name) {
     Parameters others = new Parameters();
     others.values.putAll(values);

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
+import io.kringle.IndexField;
+import io.kringle.IndexQuery;
 import io.kringle.KeyResult;
 import io.kringle.Kringle;
 import io.kringle.KringleBlobs;
@@ -51,6 +53,8 @@ final class Operations {
     Operations table = new Operations();
     table.records();
     table.maps();
+    table.indexes();
+    table.effects();
     table.blobs();
     table.ring();
     new NamedOperations(table).add();
@@ -204,6 +208,51 @@ final class Operations {
         at -> map(at).update("k", old -> Update.set("v")),
         READ,
         WRITE);
+  }
+
+  /** Adds an operation on a map that a member has given the index {@code i}. */
+  private void index(
+      String title, Function<KringleMap<String>, CompletionStage<?>> run, Role... roles) {
+    add(
+        "map." + title,
+        Scope.KEY,
+        at ->
+            at.member()
+                .store()
+                .map(at.name(), String.class)
+                .index("i", IndexField.text("f"))
+                .thenCompose(_ -> run.apply(map(at))),
+        roles);
+  }
+
+  private void indexes() {
+    map("index", map -> map.index("i", IndexField.text("f")), WRITE);
+    map("dropIndex", map -> map.dropIndex("i"), WRITE);
+    map("indexes", KringleMap::indexes, READ, WRITE);
+    index("query", map -> map.query(IndexQuery.on("i")), READ);
+    index("count of a query", map -> map.count(IndexQuery.on("i")), READ);
+    index("mismatches", map -> map.mismatches("i", Optional.empty()), READ);
+  }
+
+  private void effects() {
+    add(
+        "transaction.publish",
+        Scope.NAME,
+        at ->
+            at.client()
+                .store()
+                .transact(
+                    tx -> tx.publish(at.member().topics().topic(at.name(), String.class), "m")),
+        Role.PUBLISH);
+    add(
+        "transaction.enqueue",
+        Scope.NAME,
+        at ->
+            at.client()
+                .store()
+                .transact(
+                    tx -> tx.enqueue(at.member().tasks().queue(at.name(), String.class), "t")),
+        Role.PUBLISH);
   }
 
   /** Adds an operation on a blob that a member has stored under the caller's name. */

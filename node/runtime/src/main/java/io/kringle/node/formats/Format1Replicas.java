@@ -133,7 +133,8 @@ record Format1Replicas(Format1 format1, Format1Rows rows) {
         it.reserved(),
         it.hasTransactions(),
         0,
-        0);
+        0,
+        List.of());
   }
 
   private static List<PastSplit> splits(long arc, List<Format1.Split> splits) {

@@ -115,7 +115,8 @@ final class Format1Rows {
               it.contentType(),
               it.fence(),
               Optional.empty(),
-              requireDecodable(it.attachment()));
+              requireDecodable(it.attachment()),
+              List.of());
       case Format1.Head it ->
           new LedgerHead(
               it.index(),

@@ -11,6 +11,7 @@ import io.kringle.replication.ArcStorage.LogEntry;
 import io.kringle.replication.ArcStorage.Meta;
 import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.ArcStorage.StoredRecord;
+import io.kringle.replication.StorageReader;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.testkit.Await;
@@ -368,6 +369,25 @@ public abstract class StorageContract {
     List<String> keys = new ArrayList<>();
     storage.keys(prefix, from, key -> keys.add(key) && keys.size() < limit);
     return keys;
+  }
+
+  private List<String> indexed(String from, String to, boolean isDescending) {
+    List<String> keys = new ArrayList<>();
+    storage.index(new StorageReader.KeyRange(from, to, isDescending), (key, _) -> keys.add(key));
+    return keys;
+  }
+
+  @Test
+  void visitsARangeOfTheKeyIndexInEitherDirection() throws Exception {
+    commit(batch -> List.of("a", "b", "d", "e", "g").forEach(key -> batch.putKey(key, 0)));
+    ArcStorage.Batch replayable = storage.batch();
+    List.of("c", "f").forEach(key -> replayable.putKey(key, 0));
+    replayable.removeKey("d");
+    storage.commitReplayable(replayable, _ -> {});
+
+    assertThat(indexed("b", "g", false)).containsExactly("b", "c", "e", "f");
+    assertThat(indexed("b", "g", true)).containsExactly("f", "e", "c", "b");
+    assertThat(indexed("g", "b", true)).isEmpty();
   }
 
   @Test

@@ -117,7 +117,7 @@ final class TreeTable implements MemoryTable {
     if (span.isEmpty()) {
       return;
     }
-    for (MutableRow cell : inOrder.subMap(span.from(), span.to()).values()) {
+    for (MutableRow cell : span.rowsOf(inOrder)) {
       if (!visitor.test(cell)) {
         return;
       }

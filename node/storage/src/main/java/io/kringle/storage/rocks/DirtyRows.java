@@ -38,7 +38,7 @@ final class DirtyRows {
   /**
    * Visits the stored rows of a span, as these rows change them.
    *
-   * @param stored visits the stored rows of the span in key order
+   * @param stored visits the stored rows of the span in its order
    */
   void visit(Table table, Span span, Consumer<Predicate<Row>> stored, Predicate<Row> visitor) {
     LazyIndex index = index(table);
@@ -46,7 +46,7 @@ final class DirtyRows {
       stored.accept(visitor);
       return;
     }
-    Merge merge = new Merge(index.in(span), visitor);
+    Merge merge = new Merge(index.in(span), span.isDescending(), visitor);
     stored.accept(merge);
     merge.finish();
   }
@@ -65,7 +65,7 @@ final class DirtyRows {
       for (CachedRow row : rows.subList(sorted.size(), rows.size())) {
         sorted.put(row.key, row);
       }
-      return sorted.subMap(span.from(), span.to()).values().iterator();
+      return span.rowsOf(sorted).iterator();
     }
   }
 
@@ -75,10 +75,12 @@ final class DirtyRows {
   private static final class Merge implements Predicate<Row> {
     private final Iterator<CachedRow> dirty;
     private final Predicate<Row> visitor;
+    private final int direction;
     private @Nullable CachedRow next;
     private boolean wantsMore = true;
 
-    Merge(Iterator<CachedRow> dirty, Predicate<Row> visitor) {
+    Merge(Iterator<CachedRow> dirty, boolean isDescending, Predicate<Row> visitor) {
+      this.direction = isDescending ? -1 : 1;
       this.dirty = dirty;
       this.visitor = visitor;
       this.next = dirty.hasNext() ? dirty.next() : null;
@@ -87,7 +89,7 @@ final class DirtyRows {
     @Override
     public boolean test(Row stored) {
       while (wantsMore && next != null) {
-        int order = Keys.ORDER.compare(next.key, stored.key());
+        int order = direction * Keys.ORDER.compare(next.key, stored.key());
         if (order > 0) {
           break;
         }

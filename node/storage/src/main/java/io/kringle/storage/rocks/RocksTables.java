@@ -271,15 +271,29 @@ final class RocksTables implements AutoCloseable {
     }
     try (ReadOptions options =
             new ReadOptions().setSnapshot(moment).setReadTier(tier).setFillCache(moment == null);
+        Slice start = span.isDescending() ? new Slice(span.from().array()) : null;
         Slice end = new Slice(span.to().array());
         RocksIterator iterator =
-            database.newIterator(family(table), options.setIterateUpperBound(end))) {
-      iterator.seek(span.from().array());
+            database.newIterator(family(table), bounded(options, start, end))) {
+      if (span.isDescending()) {
+        iterator.seekToLast();
+      } else {
+        iterator.seek(span.from().array());
+      }
       while (iterator.isValid() && visitor.test(new IteratorRow(iterator))) {
-        iterator.next();
+        if (span.isDescending()) {
+          iterator.prev();
+        } else {
+          iterator.next();
+        }
       }
       iterator.status();
     }
+  }
+
+  private static ReadOptions bounded(ReadOptions options, @Nullable Slice start, Slice end) {
+    return (start == null ? options : options.setIterateLowerBound(start))
+        .setIterateUpperBound(end);
   }
 
   /** Takes a snapshot of the tables, which the caller must release. No write may be running. */

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out which reads of an operation would have to wait for the disk, in a dry run. A read that
@@ -96,26 +97,42 @@ public final class CacheProbe implements StorageReader {
 
   @Override
   public void index(String prefix, String from, IndexVisitor visitor) {
+    index(
+        (reader, start, each) -> reader.index(prefix, start == null ? from : start, each), visitor);
+  }
+
+  @Override
+  public void index(KeyRange range, IndexVisitor visitor) {
+    index(
+        (reader, start, each) ->
+            reader.index(start == null ? range : range.startingAt(start), each),
+        visitor);
+  }
+
+  /** Visits keys from one of them on, or without one from the beginning. */
+  private interface Walk {
+    void run(StorageReader reader, @Nullable String start, IndexVisitor visitor);
+  }
+
+  private void index(Walk walk, IndexVisitor visitor) {
     if (isFull()) {
       return;
     }
-    String[] last = {from};
+    String[] last = new String[1];
     try {
-      cache.index(
-          prefix,
-          from,
+      walk.run(
+          cache,
+          null,
           (key, expires) -> {
             last[0] = key;
             return visitor.visit(key, expires) && !isFull();
           });
     } catch (CacheMiss miss) {
       String start = last[0];
-      missed(reader -> readKeys(reader, prefix, start));
+      missed(reader -> {
+        int[] left = {KEYS_PER_LOAD};
+        walk.run(reader, start, (_, _) -> --left[0] > 0);
+      });
     }
-  }
-
-  private static void readKeys(StorageReader reader, String prefix, String from) {
-    int[] left = {KEYS_PER_LOAD};
-    reader.keys(prefix, from, key -> --left[0] > 0);
   }
 }

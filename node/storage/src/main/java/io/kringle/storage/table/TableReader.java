@@ -54,10 +54,18 @@ public abstract class TableReader implements StorageReader {
 
   @Override
   public final void index(String prefix, String from, IndexVisitor visitor) {
-    visit(
-        Table.KEYS,
-        Keys.indexed(prefix, from),
-        row -> visitor.visit(row.key().toUtf8(), Keys.expiryOf(row.value())));
+    index(Keys.indexed(prefix, from), visitor);
+  }
+
+  @Override
+  public final void index(KeyRange range, IndexVisitor visitor) {
+    index(
+        new Span(Keys.indexed(range.from()), Keys.indexed(range.to()), range.isDescending()),
+        visitor);
+  }
+
+  private void index(Span span, IndexVisitor visitor) {
+    visit(Table.KEYS, span, row -> visitor.visit(row.key().toUtf8(), Keys.expiryOf(row.value())));
   }
 
   /** {@inheritDoc} Exact on small arcs, and sampled on larger ones: see {@link RecordCount}. */

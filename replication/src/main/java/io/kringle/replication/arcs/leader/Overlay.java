@@ -62,6 +62,9 @@ public final class Overlay {
     @Nullable Stored value;
     int flags;
 
+    /** The row's entries in secondary indexes before this entry of the log. */
+    List<String> formerEntries = List.of();
+
     Pending(Id id, String key, long index) {
       this.id = id;
       this.key = key;
@@ -151,9 +154,15 @@ public final class Overlay {
 
   /** Changes a row; null removes it. {@code flags} are those of {@link RowChange}. */
   public void put(Id id, String key, @Nullable Stored value, int flags) {
+    put(id, key, value, flags, List.of());
+  }
+
+  /** Changes a row that has these entries in secondary indexes so far. */
+  public void put(Id id, String key, @Nullable Stored value, int flags, List<String> entries) {
     Pending pending = latest.get(key);
     if (pending == null || pending.index != lastIndex) {
       pending = new Pending(id, key, lastIndex);
+      pending.formerEntries = entries;
       latest.put(key, pending);
       inOrder.add(pending);
       draftRows.add(pending);
@@ -194,7 +203,12 @@ public final class Overlay {
           row.value == null ? Bytes.EMPTY : RecordChecksum.close(replica.node.codec, row.value);
       long until =
           row.value != null && (row.flags & RowChange.INDEXED) != 0 ? row.value.indexedUntil() : 0;
-      rows[i] = new RowChange(row.id, row.key, sealed, row.flags, until);
+      List<String> lost = row.formerEntries;
+      if (!lost.isEmpty() && row.value != null) {
+        lost = new ArrayList<>(lost);
+        lost.removeAll(row.value.indexEntries());
+      }
+      rows[i] = new RowChange(row.id, row.key, sealed, row.flags, until, lost);
     }
     replica.append(
         new Entry.Rows(

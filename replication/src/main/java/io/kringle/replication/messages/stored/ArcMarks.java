@@ -1,10 +1,12 @@
 package io.kringle.replication.messages.stored;
 
 import io.kringle.replication.Epochs;
+import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import io.kringle.spi.RestorePlan;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -27,6 +29,7 @@ import java.util.stream.Stream;
  * @param versionBase exceeds every version from before the latest recovery; 0 without a recovery
  * @param possibleLoss the first generation after the latest recovery, until an operator dismisses
  *     that it may have lost writes; otherwise 0
+ * @param indexes the secondary indexes that the arc keeps, or is removing
  */
 public record ArcMarks(
     long purgedIndex,
@@ -35,7 +38,8 @@ public record ArcMarks(
     Epochs reserved,
     boolean hasTransactions,
     long versionBase,
-    long possibleLoss)
+    long possibleLoss,
+    @Added List<ArcIndex> indexes)
     implements Message {
   /** The marks of a new arc. */
   public static final ArcMarks NONE = startingAt(Epochs.NONE);
@@ -48,10 +52,27 @@ public record ArcMarks(
   /** Leaves room for the recoveries. */
   private static final int MAX_TICKS = Integer.MAX_VALUE - (1 << 24);
 
+  public ArcMarks {
+    indexes = List.copyOf(indexes);
+  }
+
+  /** Returns the marks with other indexes. */
+  public ArcMarks with(List<ArcIndex> others) {
+    return new ArcMarks(
+        purgedIndex,
+        purgedVersion,
+        restore,
+        reserved,
+        hasTransactions,
+        versionBase,
+        possibleLoss,
+        others);
+  }
+
   /** Returns the marks of an empty arc whose versions and fencing tokens exceed these epochs. */
   public static ArcMarks startingAt(Epochs epochs) {
     long base = epochs.version();
-    return new ArcMarks(0, base, Optional.empty(), epochs, false, base, 0);
+    return new ArcMarks(0, base, Optional.empty(), epochs, false, base, 0, List.of());
   }
 
   /** Returns the marks after a tombstone is purged. */
@@ -63,13 +84,15 @@ public record ArcMarks(
         reserved,
         hasTransactions,
         versionBase,
-        possibleLoss);
+        possibleLoss,
+        indexes);
   }
 
   /**
    * Returns the marks after a recovery that starts a lineage at this generation. The lost writes
    * are unknown, so versions continue in the epoch after the highest that the arc knows of. That
-   * includes an unfinished restore, because its last step may be among the lost writes.
+   * includes an unfinished restore, because its last step may be among the lost writes. The indexes
+   * are built again, since some records may be older than the marks.
    *
    * @param now where a restored arc continues {@linkplain RestorePlan#afterLoss instead}
    */
@@ -77,13 +100,20 @@ public record ArcMarks(
     long known = Math.max(epochs(0).version(), restored().version());
     long base = RestorePlan.afterLoss(known, now).orElse(RestorePlan.nextEpoch(known));
     return new ArcMarks(
-        purgedIndex, purgedVersion, restore, reserved, hasTransactions, base, generation);
+        purgedIndex,
+        purgedVersion,
+        restore,
+        reserved,
+        hasTransactions,
+        base,
+        generation,
+        indexes.stream().map(ArcIndex::restarted).toList());
   }
 
   /** Returns the marks without a {@link #possibleLoss}. */
   public ArcMarks withLossDismissed() {
     return new ArcMarks(
-        purgedIndex, purgedVersion, restore, reserved, hasTransactions, versionBase, 0);
+        purgedIndex, purgedVersion, restore, reserved, hasTransactions, versionBase, 0, indexes);
   }
 
   /** Returns the marks after a record has got a version that may lie in a later epoch. */
@@ -93,7 +123,14 @@ public record ArcMarks(
     }
     Epochs reached = reserved.max(new Epochs(version, 0));
     return new ArcMarks(
-        purgedIndex, purgedVersion, restore, reached, hasTransactions, versionBase, possibleLoss);
+        purgedIndex,
+        purgedVersion,
+        restore,
+        reached,
+        hasTransactions,
+        versionBase,
+        possibleLoss,
+        indexes);
   }
 
   /** Returns the version that the next write of a key follows; {@code stored} is 0 if absent. */
@@ -167,7 +204,8 @@ public record ArcMarks(
         step == RestoreMark.Step.RESERVE ? reserved.max(planned) : reserved,
         hasTransactions,
         versionBase,
-        possibleLoss);
+        possibleLoss,
+        indexes);
   }
 
   /** Returns the marks of two merged arcs, with the restore of the one that is further on. */
@@ -182,6 +220,7 @@ public record ArcMarks(
         reserved.max(other.reserved),
         hasTransactions || other.hasTransactions,
         Math.max(versionBase, other.versionBase),
-        Math.max(possibleLoss, other.possibleLoss));
+        Math.max(possibleLoss, other.possibleLoss),
+        ArcIndex.merged(indexes, other.indexes));
   }
 }

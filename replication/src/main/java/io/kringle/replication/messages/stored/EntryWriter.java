@@ -16,7 +16,7 @@ public final class EntryWriter {
     int bytes = 0;
     for (int i = 0; i < entry.rows().size(); i++) {
       RowChange row = entry.rows().get(i);
-      bytes += range.contains(row.id()) ? write(row, batch) : 0;
+      bytes += range.contains(row.id()) ? write(row, codec, batch) : 0;
     }
     for (int i = 0; i < entry.groups().size(); i++) {
       Entry.RowGroup group = entry.groups().get(i);
@@ -25,7 +25,7 @@ public final class EntryWriter {
     return bytes;
   }
 
-  private static int write(RowChange row, ArcStorage.Batch batch) {
+  private static int write(RowChange row, Codec codec, ArcStorage.Batch batch) {
     if (row.value().size() == 0) {
       batch.removeRecord(row.id(), row.key());
     } else {
@@ -36,7 +36,19 @@ public final class EntryWriter {
     } else if (row.has(RowChange.UNINDEXED)) {
       batch.removeKey(row.key());
     }
+    for (int i = 0; i < row.lostEntries().size(); i++) {
+      batch.removeKey(IndexEntries.key(row.lostEntries().get(i), row.key()));
+    }
+    if (row.has(RowChange.NEW_ENTRIES)) {
+      RecordChecksum.open(codec, row.value()).ifPresent(it -> putEntries(row.key(), it, batch));
+    }
     return Id.BYTES + row.key().length() + row.value().size();
+  }
+
+  /** Adds the entries that a row has in secondary indexes to the key index. */
+  public static void putEntries(String key, Stored row, ArcStorage.Batch batch) {
+    long until = row.entriesUntil();
+    row.indexEntries().forEach(entry -> batch.putKey(IndexEntries.key(entry, key), until));
   }
 
   private static int write(Entry.RowGroup group, long index, Codec codec, ArcStorage.Batch batch) {

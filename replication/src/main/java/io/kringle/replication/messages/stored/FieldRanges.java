@@ -4,6 +4,7 @@ import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.replication.Edit;
+import io.kringle.replication.Posting;
 import io.kringle.replication.Records;
 import io.kringle.replication.Write;
 import java.time.Duration;
@@ -107,6 +108,7 @@ public final class FieldRanges {
     int bytes =
         bytes(write.key())
             + write.value().orElse(Bytes.EMPTY).size()
+            + Posting.bytes(write.postings())
             + (write.once().isPresent() ? Stored.WriteReceipt.BYTES : 0);
     if (write.edit().orElse(null) instanceof Edit.Attach attach) {
       return bytes + attach.data().size();

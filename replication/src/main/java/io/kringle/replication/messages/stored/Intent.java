@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param others at the primary, the other keys that the transaction writes; otherwise empty
  * @param time the arc's time at the prepare
  * @param version the version that the write will create
- * @param write empty if a restored value has superseded it
+ * @param write empty or without a value if a restored value has superseded it
  * @param isCommitted only ever true at the primary
  */
 public record Intent(
@@ -59,8 +59,14 @@ public record Intent(
     return new Intent(transaction, primary, others, time, version, write, true);
   }
 
+  /** Keeps only the postings of the write, since the transaction may still commit. */
   Intent superseded() {
-    return new Intent(transaction, primary, others, time, version, Optional.empty(), isCommitted);
+    Optional<Write> rest =
+        write
+            .filter(staged -> !staged.postings().isEmpty())
+            .map(
+                staged -> Write.of(staged.key(), new Edit.RaiseFence()).posting(staged.postings()));
+    return new Intent(transaction, primary, others, time, version, rest, isCommitted);
   }
 
   /** Returns the staged value; empty for a delete. */

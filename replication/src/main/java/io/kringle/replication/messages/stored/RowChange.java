@@ -1,7 +1,9 @@
 package io.kringle.replication.messages.stored;
 
 import io.kringle.common.Bytes;
+import io.kringle.ring.Added;
 import io.kringle.ring.Id;
+import java.util.List;
 
 /**
  * One row that a Raft log entry stores or removes.
@@ -9,8 +11,10 @@ import io.kringle.ring.Id;
  * @param value in its stored form, with the checksum; empty to remove the row
  * @param flags what a replica must know of the change, without reading the row before or after it
  * @param indexedUntil with {@link #INDEXED}, the row's {@link Stored#indexedUntil}
+ * @param lostEntries the {@linkplain Stored#indexEntries entries} that the row no longer has
  */
-public record RowChange(Id id, String key, Bytes value, int flags, long indexedUntil) {
+public record RowChange(
+    Id id, String key, Bytes value, int flags, long indexedUntil, @Added List<String> lostEntries) {
   /** The key enters the key index, or its entry there changes. */
   public static final int INDEXED = 1;
 
@@ -25,6 +29,18 @@ public record RowChange(Id id, String key, Bytes value, int flags, long indexedU
 
   /** The record has lost an intent. */
   public static final int UNLOCKED = 16;
+
+  /** The row has entries in secondary indexes that the key index must learn. */
+  public static final int NEW_ENTRIES = 32;
+
+  public RowChange {
+    lostEntries = List.copyOf(lostEntries);
+  }
+
+  /** Creates a change that removes no entry of a secondary index. */
+  public RowChange(Id id, String key, Bytes value, int flags, long indexedUntil) {
+    this(id, key, value, flags, indexedUntil, List.of());
+  }
 
   /** Returns the flags of two successive changes of a row that share an entry. */
   public static int combine(int earlier, int later) {

@@ -16,6 +16,12 @@ import java.util.regex.Pattern;
  * Reserved keys start with the noncharacter U+10FFFF, which no record key does.
  */
 public final class StorageKeys {
+  /** Marks a key index that may have keys without a record. It sorts after all keys and entries. */
+  public static final String STALE = Names.RESERVED + "stale";
+
+  /** The same for the entries of secondary indexes. */
+  public static final String STALE_ENTRIES = STALE + "-entries";
+
   private static final String LEDGER = Names.RESERVED;
   private static final int HEX = 2 * Id.BYTES;
   private static final String COLLECTION = LEDGER + "s";

@@ -3,6 +3,7 @@ package io.kringle.replication.messages.stored;
 import io.kringle.common.Bytes;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Message;
+import java.util.List;
 
 /**
  * A value that a replica stores: a key-value record, or part of an append-only log or of a sorted
@@ -36,6 +37,16 @@ public sealed interface Stored extends Message
    * #UNCERTAIN} if only the record can tell.
    */
   default long indexedUntil() {
+    return UNCERTAIN;
+  }
+
+  /** Returns the row's {@linkplain IndexEntries entries in secondary indexes}. */
+  default List<String> indexEntries() {
+    return List.of();
+  }
+
+  /** Returns what {@link #indexedUntil} is for the key, for those entries. */
+  default long entriesUntil() {
     return UNCERTAIN;
   }
 

@@ -3,6 +3,7 @@ package io.kringle.replication.messages.stored;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.replication.Edit;
+import io.kringle.replication.Posting;
 import io.kringle.replication.Records;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The form in which a replica stores a key-value record. The leader creates one per write, so the
@@ -42,6 +44,7 @@ import java.util.Optional;
  *     fence is never collected
  * @param intent the staged write of a transaction
  * @param attachment see {@link Edit.Attach}
+ * @param outbox what committed transactions have yet to send, oldest first
  */
 public record StoredState(
     long index,
@@ -55,7 +58,8 @@ public record StoredState(
     Optional<String> contentType,
     long fence,
     Optional<Intent> intent,
-    @Added Optional<Attachment> attachment)
+    @Added Optional<Attachment> attachment,
+    @Added List<Posting> outbox)
     implements Stored {
   /** The maximum number of operations that a record remembers. */
   static final int DEDUP_WINDOW = 16;
@@ -71,6 +75,7 @@ public record StoredState(
 
   public StoredState {
     done = List.copyOf(done);
+    outbox = List.copyOf(outbox);
     MediaType.check(contentType);
   }
 
@@ -88,7 +93,8 @@ public record StoredState(
         Optional.empty(),
         0,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   /** An operation, its log index and outcome, and its session's {@code endedBefore}. */
@@ -136,7 +142,7 @@ public record StoredState(
 
   /** Whether the record matters even without a value, and so is neither collected nor omitted. */
   public boolean isPinned() {
-    return fence > 0 || hasAlarm();
+    return fence > 0 || hasAlarm() || !outbox.isEmpty();
   }
 
   private boolean hasAlarm() {
@@ -164,12 +170,16 @@ public record StoredState(
 
   @Override
   public boolean needsSweep() {
-    return value.isEmpty() || expires != NEVER || intent.isPresent() || hasAlarm();
+    return value.isEmpty()
+        || expires != NEVER
+        || intent.isPresent()
+        || hasAlarm()
+        || !outbox.isEmpty();
   }
 
-  /** Returns the size of the attachment. */
+  /** Returns the size of the attachment and the outbox. */
   public int attachedBytes() {
-    return attachment.isEmpty() ? 0 : attachment.get().data().size();
+    return (attachment.isEmpty() ? 0 : attachment.get().data().size()) + Posting.bytes(outbox);
   }
 
   /** Returns the log index of the last entry that a watch must hear of. */
@@ -198,6 +208,9 @@ public record StoredState(
               .filter(own -> isAbort ? own.isCommitted() : own.permits(settle.step(), write.key()))
               .isPresent());
     }
+    if (write.is(Edit.Sent.class)) {
+      return new WriteOutcome.Settled(true);
+    }
     if (write.token() > 0 && write.token() < fence) {
       return new WriteOutcome.Fenced(fence);
     }
@@ -222,9 +235,8 @@ public record StoredState(
     if (write.is(Edit.Prepare.class)) {
       return FieldRanges.bytes(write) + value.map(Bytes::size).orElse(0) + attachedBytes();
     }
-    return attachment.isEmpty() || write.value().isEmpty() || write.is(Edit.Attach.class)
-        ? 0
-        : FieldRanges.bytes(write) + attachedBytes();
+    int kept = write.is(Edit.Attach.class) ? Posting.bytes(outbox) : attachedBytes();
+    return kept == 0 || write.value().isEmpty() ? 0 : FieldRanges.bytes(write) + kept;
   }
 
   /** Returns the outcome that a write with this condition would have now. */
@@ -272,6 +284,9 @@ public record StoredState(
     if (edit instanceof Edit.Settle settle) {
       return touched.settled(write.key(), settle, now);
     }
+    if (edit instanceof Edit.Sent sent) {
+      return touched.withOutbox(outboxAfter(sent));
+    }
     if (!(outcome instanceof Written written)) {
       return touched;
     }
@@ -287,9 +302,51 @@ public record StoredState(
     long end =
         write.is(Edit.KeepExpiry.class) && write.value().isPresent() ? expires : end(write, now);
     Optional<String> type = write.value().flatMap(present -> write.contentType());
-    return write.is(Edit.ExpiryOnly.class)
-        ? next(number, value, end, contentType)
-        : next(number, write.value(), end, type);
+    StoredState next =
+        write.is(Edit.ExpiryOnly.class)
+            ? next(number, value, end, contentType)
+            : write.isFenceOnly() ? this : next(number, write.value(), end, type);
+    return write.postings().isEmpty()
+        ? next
+        : next.withOutbox(
+            Stream.concat(outbox.stream(), write.postings().stream().map(it -> it.at(number)))
+                .toList());
+  }
+
+  private List<Posting> outboxAfter(Edit.Sent sent) {
+    List<Posting> kept = new ArrayList<>();
+    boolean isReached = false;
+    for (Posting each : outbox.reversed()) {
+      boolean isOwn = each.to().equals(sent.to());
+      isReached |= isOwn && each.transaction() == sent.transaction();
+      if (!isOwn || !isReached) {
+        kept.add(each);
+      }
+    }
+    return kept.reversed();
+  }
+
+  /** Returns the same state with another outbox. */
+  public StoredState withOutbox(List<Posting> other) {
+    return new StoredState(
+        index,
+        changed,
+        version,
+        value,
+        time,
+        expires,
+        done,
+        forgotten,
+        contentType,
+        fence,
+        intent,
+        attachment,
+        other);
+  }
+
+  /** Returns the same state, as an entry stores it again. */
+  public StoredState rewrittenIn(long entry) {
+    return touched(entry, time, done, forgotten, fence);
   }
 
   /** Returns the intent, if it belongs to this transaction. */
@@ -329,7 +386,8 @@ public record StoredState(
         contentType,
         fence,
         staged,
-        kept);
+        kept,
+        outbox);
   }
 
   /** Returns the same state with another attachment, or none. */
@@ -352,7 +410,8 @@ public record StoredState(
         contentType,
         newFence,
         intent,
-        attachment);
+        attachment,
+        outbox);
   }
 
   /** Returns a new version, created by the entry that has last touched the record. */
@@ -362,7 +421,7 @@ public record StoredState(
             ? attachment.map(Attachment::outlivingValue)
             : attachment;
     return new StoredState(
-        index, index, number, bytes, time, end, done, forgotten, type, fence, intent, kept);
+        index, index, number, bytes, time, end, done, forgotten, type, fence, intent, kept, outbox);
   }
 
   /**
@@ -390,7 +449,8 @@ public record StoredState(
     return absent(ArcMarks.NONE)
         .touched(0, newTime, List.of(), 0, fence)
         .next(newVersion, value, newExpires, contentType)
-        .attached(attachment);
+        .attached(attachment)
+        .withOutbox(outbox);
   }
 
   /**

@@ -5,6 +5,7 @@ import io.kringle.EntityTypeStatus;
 import io.kringle.Headers;
 import io.kringle.http.model.JsonBytes;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The JSON documents of entities. */
@@ -47,9 +48,11 @@ public final class EntityJson {
       Optional<Long> delayMillis,
       Optional<JsonBytes> command) {}
 
-  /** A task to enqueue. */
+  /** A task to enqueue; {@code options} has the parameters of an enqueue. */
   public record EntityTask(
-      @JsonProperty(required = true) String queue, @JsonProperty(required = true) JsonBytes task) {}
+      @JsonProperty(required = true) String queue,
+      @JsonProperty(required = true) JsonBytes task,
+      Optional<Map<String, String>> options) {}
 
   /** A message to publish. */
   public record Publication(

@@ -4,12 +4,14 @@ import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.EntityEffect;
 import io.kringle.EntityType;
+import io.kringle.Headers;
 import io.kringle.common.access.Grant;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.Receiver;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.RequestJson;
+import io.kringle.http.route.TaskParameters;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -57,10 +59,16 @@ final class JsonEffects {
         all(given.messages()).<EntityEffect.Message<?>>map(JsonEffects::message).toList(),
         all(given.timers()).map(JsonEffects::timer).toList(),
         all(given.tasks())
-            .<EntityEffect.Output<?>>map(each -> output(each.queue(), each.task()))
+            .<EntityEffect.Output<?>>map(each ->
+                new EntityEffect.Output<>(
+                    each.queue(),
+                    byte[].class,
+                    bytes(each.task()),
+                    TaskParameters.options(each.options(), Headers.NONE)))
             .toList(),
         all(given.publications())
-            .<EntityEffect.Output<?>>map(each -> output(each.topic(), each.message()))
+            .<EntityEffect.Output<?>>map(each ->
+                new EntityEffect.Output<>(each.topic(), byte[].class, bytes(each.message())))
             .toList(),
         given.headers().orElse(none.headers()));
   }
@@ -86,10 +94,6 @@ final class JsonEffects {
         timer.name(),
         Duration.ofMillis(timer.delayMillis().orElse(0L)),
         timer.command().map(JsonEffects::bytes));
-  }
-
-  private static EntityEffect.Output<byte[]> output(String name, JsonBytes value) {
-    return new EntityEffect.Output<>(name, byte[].class, bytes(value));
   }
 
   private static byte[] bytes(JsonBytes json) {

@@ -5,6 +5,7 @@ import io.kringle.common.Ranges;
 import io.kringle.common.access.Grant;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Outcome;
+import io.kringle.replication.TaskTerms;
 import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
@@ -129,20 +130,27 @@ public record EntityMetadata(
    * @param headers the id of its {@link SharedHeaders}; 0 if the command is complete
    */
   public record Outgoing(
-      long id, long time, Receiver to, Bytes command, long headers, @Added Optional<String> payer) {
+      long id,
+      long time,
+      Receiver to,
+      Bytes command,
+      long headers,
+      @Added Optional<String> payer,
+      @Added Optional<TaskTerms> terms) {
     public Outgoing {
       Ranges.number("a time", time);
       payer.ifPresent(Grant::checkLabel);
     }
 
     public Outgoing(long id, long time, Receiver to, Bytes command, long headers) {
-      this(id, time, to, command, headers, Optional.empty());
+      this(id, time, to, command, headers, Optional.empty(), Optional.empty());
     }
 
     public int bytes() {
       return ELEMENT_BYTES
           + to.bytes()
           + command.size()
+          + terms.map(TaskTerms::bytes).orElse(0)
           + payer.map(label -> Bytes.utf8(label).size()).orElse(0);
     }
   }

@@ -10,6 +10,7 @@ import io.kringle.entities.messages.EntityMessage.Failed;
 import io.kringle.entities.messages.EntityMessage.Handled;
 import io.kringle.entities.messages.EntityMessage.Invoke;
 import io.kringle.node.spi.Envelope;
+import io.kringle.replication.TaskTerms;
 import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import io.kringle.spi.MediaType;
@@ -123,7 +124,11 @@ public sealed interface HostingMessage extends Message {
   }
 
   /** A message to another entity, a queue or a topic. */
-  record Send(Receiver to, Bytes command) {
+  record Send(Receiver to, Bytes command, @Added Optional<TaskTerms> terms) {
+    public Send(Receiver to, Bytes command) {
+      this(to, command, Optional.empty());
+    }
+
     public Send {
       Ranges.atMost(
           "the size of a message", EntityType.MAX_VALUE_BYTES, Envelope.payloadSize(command));

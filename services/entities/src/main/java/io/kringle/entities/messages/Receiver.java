@@ -2,7 +2,7 @@ package io.kringle.entities.messages;
 
 import io.kringle.Names;
 import io.kringle.common.access.Grant;
-import io.kringle.common.access.Role;
+import io.kringle.replication.Effect;
 import java.util.Optional;
 
 /** The destination of a message in a durable entity's outbox: an entity, a queue or a topic. */
@@ -26,7 +26,7 @@ public sealed interface Receiver permits EntityId, Receiver.ToQueue, Receiver.To
 
     @Override
     public Optional<String> denial(Grant host) {
-      return host.nameDenial(Role.PUBLISH, name);
+      return new Effect.Destination(true, name).denial(host);
     }
 
     @Override
@@ -48,7 +48,7 @@ public sealed interface Receiver permits EntityId, Receiver.ToQueue, Receiver.To
 
     @Override
     public Optional<String> denial(Grant host) {
-      return host.topicDenial(Role.PUBLISH, name);
+      return new Effect.Destination(false, name).denial(host);
     }
 
     @Override

@@ -109,7 +109,14 @@ final class Draft {
     long ofMessages = headers.idOf(transition.headers().messages());
     for (Send send : transition.messages()) {
       growth +=
-          new Outgoing(0, 0, send.to(), send.command(), ofMessages, payerOf(send, transition))
+          new Outgoing(
+                  0,
+                  0,
+                  send.to(),
+                  send.command(),
+                  ofMessages,
+                  payerOf(send, transition),
+                  send.terms())
               .bytes();
       references.merge(ofMessages, 1, Integer::sum);
     }
@@ -159,7 +166,8 @@ final class Draft {
               send.to(),
               send.command(),
               ofMessages,
-              payerOf(send, transition)));
+              payerOf(send, transition),
+              send.terms()));
     }
     long ofTimers = headers.idOf(transition.headers().timers());
     for (TimerChange change : transition.timers()) {

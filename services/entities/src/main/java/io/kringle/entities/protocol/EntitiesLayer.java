@@ -22,6 +22,7 @@ import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.Sinks;
 import io.kringle.node.spi.hosts.Hosts;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;

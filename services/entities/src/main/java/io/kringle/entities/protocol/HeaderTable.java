@@ -66,13 +66,16 @@ final class HeaderTable {
     return byId.values().stream().filter(each -> references.containsKey(each.id())).toList();
   }
 
-  /** Returns a command with its headers in front. */
+  /** Returns a command with the shared headers in front, unless it has its own. */
   Bytes complete(Bytes command, long id) {
     SharedHeaders headers = byId.get(id);
-    return headers == null
-        ? command
-        : Envelope.seal(
-            Envelope.headers(headers.envelope()), Bytes.of(Envelope.open(command).payload()));
+    if (headers == null) {
+      return command;
+    }
+    Envelope own = Envelope.open(command);
+    return Envelope.seal(
+        own.headers().isEmpty() ? Envelope.headers(headers.envelope()) : own.headers(),
+        Bytes.of(own.payload()));
   }
 
   /** Returns a message that needs no table. */
@@ -83,7 +86,8 @@ final class HeaderTable {
         message.to(),
         complete(message.command(), message.headers()),
         0,
-        message.payer());
+        message.payer(),
+        message.terms());
   }
 
   /**

@@ -7,6 +7,7 @@ import io.kringle.common.access.GatewayCallers;
 import io.kringle.entities.messages.EntityId;
 import io.kringle.entities.messages.EntityMessage.Rejected;
 import io.kringle.entities.messages.HostingMessage.TypeOptions;
+import io.kringle.node.spi.Sinks;
 import io.kringle.node.spi.hosts.Hosts;
 import io.kringle.ring.Id;
 import io.kringle.ring.World;

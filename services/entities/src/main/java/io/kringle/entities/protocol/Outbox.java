@@ -13,6 +13,8 @@ import io.kringle.entities.messages.EntityMetadata;
 import io.kringle.entities.messages.EntityMetadata.Outgoing;
 import io.kringle.entities.messages.Receiver;
 import io.kringle.node.spi.Envelope;
+import io.kringle.replication.Effect;
+import io.kringle.replication.Effect.Destination;
 import io.kringle.replication.OutboxPosition;
 import io.kringle.ring.Message;
 import io.kringle.routing.AskOptions;
@@ -136,11 +138,7 @@ final class Outbox {
               result -> ended(receiver, result));
     } else {
       List<Outgoing> own = byReceiver.getOrDefault(receiver, List.of());
-      push(
-          receiver,
-          version,
-          own.stream().limit(OutboxPosition.MAX_MESSAGES).map(headers::complete).toList(),
-          0);
+      push(receiver, own.stream().limit(OutboxPosition.MAX_MESSAGES).map(this::effect).toList());
     }
   }
 
@@ -150,27 +148,34 @@ final class Outbox {
         opened.headers().withDefaultOrderingKey(entity.key()), Bytes.of(opened.payload()));
   }
 
-  /** Sends messages to a queue or topic one by one, so that a failure cannot reorder them. */
-  private void push(Receiver receiver, long readIn, List<Outgoing> messages, long last) {
-    Outgoing message = messages.get(0);
+  private Effect effect(Outgoing stored) {
+    Bytes command = headers.complete(stored).command();
+    String payer = stored.payer().orElse(FairShare.ANONYMOUS);
+    return stored.to() instanceof Receiver.ToQueue(String queue)
+        ? new Effect(new Destination(true, queue), stored.id(), command, stored.terms(), payer)
+        : new Effect(
+            new Destination(false, ((Receiver.ToTopic) stored.to()).name()),
+            stored.id(),
+            withKey(command),
+            Optional.empty(),
+            payer);
+  }
+
+  private void push(Receiver receiver, List<Effect> window) {
     host.sinks()
-        .send(
-            receiver,
-            new OutboxPosition(
-                entity.position(), readIn, messages.stream().map(Outgoing::id).toList()),
-            receiver instanceof Receiver.ToTopic ? withKey(message.command()) : message.command(),
-            message.payer().orElse(FairShare.ANONYMOUS),
-            failure -> {
-              if (failure.isEmpty() && messages.size() > 1) {
-                push(receiver, readIn, messages.subList(1, messages.size()), message.id());
-              } else {
-                long reached = failure.isEmpty() ? message.id() : last;
-                Optional<Failed> lasting =
-                    failure
-                        .filter(cause -> cause.kind() != Failure.Kind.UNAVAILABLE)
-                        .map(Failed::of);
-                ended(receiver, Result.ok(new Acknowledged(reached, lasting)));
-              }
+        .push(
+            entity.position(),
+            version,
+            window,
+            window.size(),
+            pushed -> {
+              long reached = pushed.count() == 0 ? 0 : window.get(pushed.count() - 1).id();
+              Optional<Failed> lasting =
+                  pushed
+                      .failure()
+                      .filter(cause -> cause.kind() != Failure.Kind.UNAVAILABLE)
+                      .map(Failed::of);
+              ended(receiver, Result.ok(new Acknowledged(reached, lasting)));
             });
   }
 

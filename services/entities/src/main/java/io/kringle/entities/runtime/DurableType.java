@@ -28,6 +28,7 @@ import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.node.spi.observe.ApiOperation;
 import io.kringle.node.spi.observe.HandlerCall;
 import io.kringle.node.spi.observe.Tracing;
+import io.kringle.replication.TaskTerms;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -209,7 +210,16 @@ final class DurableType<S, C, R> implements HostedType.Durable {
   }
 
   private <T> Send encode(Receiver to, EntityEffect.Output<T> output) {
-    return encode(to, output.type(), output.value());
+    Send plain = encode(to, output.type(), output.value());
+    Headers own = output.options().headers();
+    return new Send(
+        to,
+        own.isEmpty()
+            ? plain.command()
+            : Envelope.seal(
+                tracing.create(output.name(), own),
+                Bytes.of(Envelope.open(plain.command()).payload())),
+        TaskTerms.of(output.options()));
   }
 
   @SuppressWarnings("unchecked") // Justification: the map has each class with its own type.

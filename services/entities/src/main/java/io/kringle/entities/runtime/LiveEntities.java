@@ -31,6 +31,7 @@ import io.kringle.entities.protocol.TypeRegistry;
 import io.kringle.entities.protocol.TypeReports;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.LiveSinks;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.OutgoingRequests;
 import io.kringle.node.spi.ProtocolStack;

@@ -26,6 +26,7 @@ import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
+import io.kringle.http.route.TaskParameters;
 import io.kringle.http.server.Response;
 import io.kringle.tasks.QueueListing;
 import java.util.List;
@@ -145,7 +146,7 @@ public final class QueueRoutes implements RouteProvider {
 
   private static CompletionStage<Response> setRetryPolicy(Request request, String name) {
     RetryPolicy policy =
-        TaskRoutes.retryPolicy(request.query())
+        TaskParameters.retryPolicy(request.query())
             .orElseThrow(() ->
                 badRequest(
                     "specify at least one of "

@@ -25,6 +25,7 @@ import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteBuilder;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
+import io.kringle.http.route.TaskParameters;
 import io.kringle.http.server.Response;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,7 +106,7 @@ public final class ScheduleRoutes implements RouteProvider {
 
   private static CompletionStage<Response> save(Request request, String queue, String name) {
     Schedule schedule = schedule(request.query());
-    TaskOptions options = TaskRoutes.options(request);
+    TaskOptions options = TaskParameters.options(request.query(), request.messageHeaders());
     return ok(
         request.read(
             KringleQueue.MAX_TASK_BYTES,

@@ -8,7 +8,6 @@ import static io.kringle.http.model.Parameter.integer;
 import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.ProblemException.conflicting;
-import static io.kringle.http.route.ProblemException.validated;
 import static io.kringle.http.route.Responses.json;
 import static io.kringle.http.route.Responses.ok;
 import static io.kringle.http.route.Responses.okOr404;
@@ -22,7 +21,6 @@ import io.kringle.EnqueuedTask;
 import io.kringle.KringleFuture;
 import io.kringle.KringleQueue;
 import io.kringle.ResourceRequest;
-import io.kringle.RetryPolicy;
 import io.kringle.TaskContext;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
@@ -32,7 +30,6 @@ import io.kringle.TaskWorker;
 import io.kringle.common.RequestKey;
 import io.kringle.http.model.EndedJson;
 import io.kringle.http.model.JsonBytes;
-import io.kringle.http.model.Parameter;
 import io.kringle.http.model.ProblemJson;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Body;
@@ -43,15 +40,14 @@ import io.kringle.http.route.Request;
 import io.kringle.http.route.RequestJson;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
+import io.kringle.http.route.TaskParameters;
 import io.kringle.http.server.Response;
 import io.kringle.http.stream.QueuedEvent;
 import io.kringle.http.work.WorkDispatcher;
 import io.kringle.http.work.WorkStreams;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.tasks.KeyedEnqueues;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -62,7 +58,6 @@ import java.util.function.Supplier;
 
 /** The HTTP endpoints that enqueue, inspect and run tasks. */
 public final class TaskRoutes implements RouteProvider {
-  private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
   private static final Map<String, TaskFilter> FILTERS =
       Map.of("open", TaskFilter.OPEN, "ended", TaskFilter.ENDED, "dead", TaskFilter.DEAD);
 
@@ -110,54 +105,8 @@ public final class TaskRoutes implements RouteProvider {
             .to(TaskRoutes::work));
   }
 
-  static TaskOptions options(Request request) {
-    Parameters query = request.query();
-    TaskOptions defaults = TaskOptions.DEFAULT;
-    Duration max = TaskOptions.MAX_DURATION;
-    if (query.text("in").isPresent() && query.text("at").isPresent()) {
-      throw badRequest("specify the parameter 'in' or 'at', but not both");
-    }
-    return validated(() ->
-        new TaskOptions(
-            query.duration("in", Duration.ZERO, max).orElse(defaults.delay()),
-            query.instant("at"),
-            query.text("unique"),
-            query.text("tenant").orElse(defaults.tenant()),
-            query.count("priority").orElse(defaults.priority()),
-            query.count("max-attempts").orElse(defaults.maxAttempts()),
-            query.duration("timeout", MIN_TIMEOUT, max).orElse(defaults.timeout()),
-            query.duration("expire-after", MIN_TIMEOUT, max),
-            query.text("lane"),
-            retryPolicy(query),
-            request.messageHeaders()));
-  }
-
-  /** Returns the policy, if any of its parameters is given. The others then have their defaults. */
-  static Optional<RetryPolicy> retryPolicy(Parameters query) {
-    if (TaskParameters.RETRY_POLICY.stream()
-        .map(Parameter::name)
-        .allMatch(name -> query.text(name).isEmpty())) {
-      return Optional.empty();
-    }
-    RetryPolicy defaults = RetryPolicy.DEFAULT;
-    Optional<Duration> max = query.duration("retry-max-delay");
-    // A default delay yields to the delay that is given, instead of contradicting it.
-    Duration initial =
-        query
-            .duration("retry-delay")
-            .orElse(
-                Collections.min(List.of(defaults.initialDelay(), max.orElse(defaults.maxDelay()))));
-    return Optional.of(
-        validated(() ->
-            new RetryPolicy(
-                initial,
-                query.decimal("retry-factor").orElse(defaults.factor()),
-                max.orElse(Collections.max(List.of(initial, defaults.maxDelay()))),
-                query.decimal("retry-jitter").orElse(defaults.jitter()))));
-  }
-
   private static CompletionStage<Response> enqueue(Request request, String name) {
-    TaskOptions options = options(request);
+    TaskOptions options = TaskParameters.options(request.query(), request.messageHeaders());
     return request
         .read(
             KringleQueue.MAX_TASK_BYTES,
@@ -179,7 +128,7 @@ public final class TaskRoutes implements RouteProvider {
 
   /** Enqueues in order. Each task has its own result; see {@link KringleQueue#enqueueAll}. */
   private static CompletionStage<Response> enqueueAll(Request request, String name) {
-    TaskOptions options = options(request);
+    TaskOptions options = TaskParameters.options(request.query(), request.messageHeaders());
     return request.read(
         Request.MAX_BATCH_BYTES,
         body -> {

@@ -158,8 +158,12 @@ public final class Tasks implements Layer {
 
   /** Enqueues a task from an outbox, unless the queue has taken it before. */
   public void enqueue(
-      String queue, OutboxPosition position, Bytes body, Consumer<Result<EnqueuedTask>> done) {
-    producer.add(queue, body, TaskOptions.DEFAULT, Optional.of(position), done);
+      String queue,
+      OutboxPosition position,
+      Bytes body,
+      TaskOptions options,
+      Consumer<Result<EnqueuedTask>> done) {
+    producer.add(queue, body, options, Optional.of(position), done);
   }
 
   /** Enqueues tasks in order, with one result each; see {@link KringleQueue#enqueueAll}. */

@@ -23,11 +23,14 @@ import io.kringle.common.Result;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Envelope;
+import io.kringle.node.spi.OutboxReceivers;
 import io.kringle.node.spi.admission.Lane;
 import io.kringle.node.spi.admission.ResourcePool;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.node.spi.observe.ApiOperation;
+import io.kringle.replication.Effect;
 import io.kringle.replication.OutboxPosition;
+import io.kringle.replication.TaskTerms;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.protocol.Tasks;
@@ -53,7 +56,7 @@ record LiveQueue<T>(
     String name,
     PayloadType<T> types,
     List<ResourceRequest> resources)
-    implements KringleQueue<T> {
+    implements KringleQueue<T>, OutboxReceivers.Handle<T> {
   private static final Lane ENQUEUES = Lane.of("enqueue", ServiceClient.TIMEOUT);
   private static final Lane MANAGEMENT = Lane.of("queue_manage", ServiceClient.TIMEOUT);
 
@@ -89,13 +92,22 @@ record LiveQueue<T>(
     return Bytes.of(options.unique().isPresent() ? types.writeStable(task) : types.write(task));
   }
 
-  KringleFuture<EnqueuedTask> enqueue(OutboxPosition position, Bytes body, Headers given) {
+  @Override
+  public Effect effect(T task, TaskOptions options) {
+    checkName("queue", name);
+    Bytes body = write(Objects.requireNonNull(task, "the task is null"), options);
+    Headers traced = calls.tracing().create(name, options.headers());
+    return new Effect(
+        new Effect.Destination(true, name), Envelope.seal(traced, body), TaskTerms.of(options));
+  }
+
+  KringleFuture<EnqueuedTask> enqueue(OutboxPosition position, Bytes body, TaskOptions options) {
     return send(
-        given,
+        options.headers(),
         body.size(),
         headers -> {
           Bytes stored = Envelope.seal(headers, body);
-          return (tasks, done) -> tasks.enqueue(name, position, stored, done);
+          return (tasks, done) -> tasks.enqueue(name, position, stored, options, done);
         });
   }
 

@@ -1,12 +1,12 @@
 package io.kringle.tasks.runtime;
 
 import io.kringle.EnqueuedTask;
-import io.kringle.Headers;
 import io.kringle.KringleFuture;
 import io.kringle.KringleTasks;
 import io.kringle.MemberList;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
+import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
 import io.kringle.common.Bytes;
 import io.kringle.common.RequestKey;
@@ -64,8 +64,8 @@ final class LiveTasks extends WorkerRuntime
 
   @Override
   public KringleFuture<?> enqueue(
-      String queue, OutboxPosition position, byte[] task, Headers headers) {
-    return queue(queue, byte[].class).enqueue(position, Bytes.of(task), headers);
+      String queue, OutboxPosition position, byte[] task, TaskOptions options) {
+    return queue(queue, byte[].class).enqueue(position, Bytes.of(task), options);
   }
 
   @Override

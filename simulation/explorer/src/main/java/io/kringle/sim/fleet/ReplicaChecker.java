@@ -4,6 +4,7 @@ import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.messages.stored.IndexEntries;
 import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.replication.messages.stored.Stored;
@@ -41,10 +42,20 @@ public record ReplicaChecker(Fleet ring, SimulatedNetwork network) {
             && !stored.filter(Stored::isInKeyIndex).map(Stored::indexedUntil).equals(entry)) {
           return Optional.of(row.key());
         }
+        for (String each : stored.map(Stored::indexEntries).orElse(List.of())) {
+          Optional<Long> until =
+              Optional.ofNullable(index.remove(IndexEntries.key(each, row.key())));
+          if (!stored.map(Stored::entriesUntil).equals(until)) {
+            return Optional.of(row.key());
+          }
+        }
       }
-      boolean isMarkedStale = index.keySet().stream().anyMatch(StorageKeys::isReserved);
+      boolean areKeysStale = index.remove(StorageKeys.STALE) != null;
+      boolean areEntriesStale = index.remove(StorageKeys.STALE_ENTRIES) != null;
       return index.keySet().stream()
-          .filter(key -> !isMarkedStale && status.arc().contains(Id.ofKey(key)))
+          .filter(key -> !(key.startsWith(IndexEntries.PREFIX) ? areEntriesStale : areKeysStale))
+          .map(key -> key.startsWith(IndexEntries.PREFIX) ? IndexEntries.recordOf(key) : key)
+          .filter(key -> status.arc().contains(Id.ofKey(key)))
           .findFirst();
     }
 

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Routes this node's new tasks to the partitions of one queue. A task with a sender, a lane or a
- * unique key goes to the partition of that name; other tasks go to the partitions in turn, a batch
- * at a time.
+ * Routes this node's new tasks to the partitions of one queue. A task with a lane, a unique key or
+ * a sender goes to the partition of that name; other tasks go to the partitions in turn, a batch at
+ * a time.
  *
  * <p>The producer assumes the default layout until a partition rejects it as stale. It then holds
  * new tasks back, reads the layout from the first partition, and routes the rejected tasks again,
@@ -63,10 +63,8 @@ final class QueueProducer {
     }
     TaskMessage.NewTask task = pending.task();
     Optional<String> name =
-        pending
-            .position()
-            .map(position -> position.sender().toString())
-            .or(() -> task.lane().isEmpty() ? task.unique() : Optional.of(task.lane()))
+        (task.lane().isEmpty() ? task.unique() : Optional.of(task.lane()))
+            .or(() -> pending.position().map(position -> position.sender().toString()))
             .or(() -> pending.key().map(RequestKey::name));
     if (name.isPresent()) {
       return Partitions.ofName(name.get(), count);

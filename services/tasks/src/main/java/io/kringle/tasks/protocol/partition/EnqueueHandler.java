@@ -39,16 +39,18 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
     Map<Integer, RequestKey> keys = request.keysByIndex();
     int[] added = {0};
     for (TaskMessage.NewTask task : request.tasks()) {
+      Optional<OutboxPosition> position =
+          OutboxPosition.InBatch.find(request.positions(), accepted.size());
       Supplier<Accepted> add =
           () -> {
-            Accepted result = accept(task, now, draft, waiting);
+            Accepted result = accept(task, position.isEmpty(), now, draft, waiting);
             added[0] += result.isNew() && !result.equals(Accepted.KEY_USED) ? 1 : 0;
             return result;
           };
       RequestKey key = keys.get(accepted.size());
       accepted.add(
-          OutboxPosition.InBatch.find(request.positions(), accepted.size())
-              .map(position -> once(position, now, draft, add))
+          position
+              .map(from -> once(from, now, draft, add))
               .orElseGet(() -> key == null ? add.get() : once(key, now, draft, add)));
     }
     // The repetition of an accepted task adds nothing, and still gets its id.
@@ -127,16 +129,21 @@ record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
   /**
    * Adds a task to the batch unless its unique key is taken.
    *
+   * @param hasCaller whether anybody could be told that another task has its unique key
    * @param waiting receives the task unless it has to wait behind another in its lane
    */
   private Accepted accept(
-      TaskMessage.NewTask task, long now, WriteBatch draft, Map<String, OpenTask> waiting) {
+      TaskMessage.NewTask task,
+      boolean hasCaller,
+      long now,
+      WriteBatch draft,
+      Map<String, OpenTask> waiting) {
     Optional<String> unique = PartitionKeys.unique(task);
     long fingerprint = unique.isPresent() ? task.fingerprint() : RequestKey.UNCHECKED;
     Optional<Pointer> earlier =
         unique.flatMap(key -> partition.items.find(Pointer.class, key, draft));
     if (earlier.isPresent()) {
-      return RequestKey.differ(earlier.get().fingerprint(), fingerprint)
+      return hasCaller && RequestKey.differ(earlier.get().fingerprint(), fingerprint)
           ? Accepted.KEY_USED
           : new Accepted(earlier.get().to(), false);
     }

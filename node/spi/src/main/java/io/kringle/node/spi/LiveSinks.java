@@ -1,38 +1,29 @@
-package io.kringle.entities.runtime;
+package io.kringle.node.spi;
 
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
-import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.access.GatewayCallers;
-import io.kringle.entities.messages.Receiver;
-import io.kringle.entities.protocol.Sinks;
-import io.kringle.node.spi.ApiFailures;
-import io.kringle.node.spi.Envelope;
-import io.kringle.node.spi.OutboxReceivers;
+import io.kringle.replication.Effect;
 import io.kringle.replication.OutboxPosition;
+import io.kringle.replication.TaskTerms;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Implements {@link Sinks} with the node's APIs, since no feature depends on another. */
-record LiveSinks(Kringle node, Consumer<Runnable> inStep) implements Sinks {
+public record LiveSinks(Kringle node, Consumer<Runnable> inStep) implements Sinks {
   @Override
-  public void send(
-      Receiver to,
-      OutboxPosition position,
-      Bytes payload,
-      String payer,
-      Consumer<Optional<Failure>> done) {
+  public void send(Effect effect, OutboxPosition position, Consumer<Optional<Failure>> done) {
     Consumer<Optional<Failure>> later = failure -> inStep.accept(() -> done.accept(failure));
     try {
       var _ =
           node.feature(GatewayCallers.class)
               .run(
-                  payer,
-                  List.of(resource(to)),
-                  () -> start(to, position, Envelope.open(payload)).onLoop())
+                  effect.payer(),
+                  List.of(resource(effect.to())),
+                  () -> start(effect, position).onLoop())
               .whenComplete((sent, thrown) ->
                   later.accept(Optional.ofNullable(thrown).map(LiveSinks::failure)));
     } catch (IllegalArgumentException | IllegalStateException unusable) {
@@ -41,19 +32,22 @@ record LiveSinks(Kringle node, Consumer<Runnable> inStep) implements Sinks {
     }
   }
 
-  private KringleFuture<?> start(Receiver to, OutboxPosition position, Envelope message) {
-    return to instanceof Receiver.ToQueue queue
+  private KringleFuture<?> start(Effect effect, OutboxPosition position) {
+    Envelope message = Envelope.open(effect.envelope());
+    String name = effect.to().name();
+    return effect.to().isQueue()
         ? node.feature(OutboxReceivers.Queues.class)
-            .enqueue(queue.name(), position, message.payload(), message.headers())
+            .enqueue(
+                name,
+                position,
+                message.payload(),
+                TaskTerms.options(effect.terms(), message.headers()))
         : node.feature(OutboxReceivers.Topics.class)
-            .publish(
-                ((Receiver.ToTopic) to).name(), position, message.payload(), message.headers());
+            .publish(name, position, message.payload(), message.headers());
   }
 
-  private static String resource(Receiver to) {
-    return to instanceof Receiver.ToQueue queue
-        ? "queues/" + queue.name()
-        : GatewayCallers.topic(((Receiver.ToTopic) to).name());
+  private static String resource(Effect.Destination to) {
+    return to.isQueue() ? "queues/" + to.name() : GatewayCallers.topic(to.name());
   }
 
   private static Failure failure(Throwable thrown) {
