@@ -220,6 +220,24 @@ final class IndexesTest {
   }
 
   @Test
+  void indexesOfOneMapShareTheirPassAndMissNoRecord() {
+    load(20_000);
+    KringleFuture<Boolean> first = orders.index("i", number("v"));
+    ring.run(Duration.ofMillis(700));
+    orders.index("j", number("v")).await();
+    first.await();
+    while (!orders.indexes().await().getFirst().isComplete()) {
+      ring.run(Duration.ofMillis(100));
+    }
+
+    assertThat(orders.indexes().await())
+        .allMatch(IndexStatus::isComplete)
+        .map(IndexStatus::examined)
+        .containsOnly(20_000L);
+    assertThat(orders.count(IndexQuery.on("j")).await()).isEqualTo(20_000);
+  }
+
+  @Test
   void droppedIndexIsGoneAndItsNameCanHaveOtherFields() {
     putValues("2", "1");
     orders.index("i", number("v")).await();

@@ -4,6 +4,7 @@ import io.kringle.common.FairShare;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.replication.IndexDefinition;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.StorageReader;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.arcs.leader.Overlay;
@@ -18,6 +19,7 @@ import io.kringle.replication.records.ProposedRecord;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -124,10 +126,11 @@ final class IndexBuilder {
     }
   }
 
+  /** The pass that is furthest behind goes first, so that those of one map catch up and join. */
   private Optional<ArcIndex> unfinished() {
     return replica.marks().indexes().stream()
         .filter(index -> index.cursor().isPresent())
-        .findFirst();
+        .min(Comparator.comparing(index -> index.cursor().orElseThrow(), KeyScan.ORDER));
   }
 
   private void pause(Duration time) {
@@ -182,14 +185,8 @@ final class IndexBuilder {
       return;
     }
     List<ArcIndex> next = new ArrayList<>(overlay.marks().indexes());
-    next.set(
-        next.indexOf(index),
-        new ArcIndex(
-            index.definition(),
-            index.id(),
-            index.isDropped(),
-            cursor,
-            index.examined() + keys.size()));
+    next.replaceAll(each ->
+        each.definition().map().equals(index.definition().map()) ? each.after(keys, cursor) : each);
     next.removeIf(each -> each.isDropped() && each.cursor().isEmpty());
     commit(next, demand, done);
   }

@@ -1,6 +1,7 @@
 package io.kringle.replication.messages.stored;
 
 import io.kringle.replication.IndexDefinition;
+import io.kringle.replication.KeyScan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +63,17 @@ public record ArcIndex(
 
   private static Optional<ArcIndex> find(List<ArcIndex> all, String id) {
     return all.stream().filter(index -> index.id.equals(id)).findFirst();
+  }
+
+  /** Returns the state after a chunk of keys that began at or before the cursor was rewritten. */
+  public ArcIndex after(List<String> keys, Optional<String> next) {
+    if (cursor.isEmpty()
+        || next.filter(it -> KeyScan.ORDER.compare(it, cursor.get()) <= 0).isPresent()) {
+      return this;
+    }
+    long passed =
+        keys.stream().filter(key -> KeyScan.ORDER.compare(key, cursor.get()) >= 0).count();
+    return new ArcIndex(definition, id, isDropped, next, examined + passed);
   }
 
   ArcIndex restarted() {
