@@ -61,7 +61,7 @@ public record StoreLayer(
         .counter("transactions.recovered", records.transactions().recovered())
         .gauge(
             "transactions.effects.waiting",
-            records.outboxes().waiting().values().stream().mapToLong(Integer::longValue).sum())
+            records.outboxes().waiting().values().stream().mapToInt(Integer::intValue).sum())
         .gauge("indexes.building", records.indexes().building().size())
         .counter("indexes.repairs", records.indexes().repairs());
   }

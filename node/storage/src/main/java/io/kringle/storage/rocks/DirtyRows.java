@@ -89,7 +89,7 @@ final class DirtyRows {
     @Override
     public boolean test(Row stored) {
       while (wantsMore && next != null) {
-        int order = direction * Keys.ORDER.compare(next.key, stored.key());
+        int order = direction * Integer.signum(Keys.ORDER.compare(next.key, stored.key()));
         if (order > 0) {
           break;
         }
