@@ -53,6 +53,12 @@ final class FindingsEndTest {
       case DISK_SLOW -> simulated(it -> RingIncidents.diskIsSlow(it, Duration.ofSeconds(3)));
       case DISK_STALLED -> simulated(it -> RingIncidents.diskIsSlow(it, Duration.ofSeconds(30)));
       case DISK_UNVERIFIED -> simulated(RingIncidents::powerFails);
+      case EFFECTS_WAITING ->
+          seenBy(
+              "TransactionEffectsTest",
+              "effectsWaitForAFullTopicThroughAFailoverAndThenRefuseCommits");
+      case INDEX_BUILDING ->
+          seenBy("IndexesTest", "reportsItsProgressAndSurvivesAFailoverAndNewNodes");
       case ENTITY_BLOCKED -> simulated(FeatureIncidents::handlerOfAnEntityWaits);
       case ENTITY_STUCK -> simulated(FeatureIncidents::timerOfAnEntityFails);
       case EVENT_LOOP_BLOCKED ->

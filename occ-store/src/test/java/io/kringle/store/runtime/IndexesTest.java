@@ -208,6 +208,7 @@ final class IndexesTest {
     load(4_000);
     IntStream.range(0, 3).forEach(node -> ring.slowDisk(node, Duration.ofMillis(400)));
     assertThat(orders.index("i", number("v")).await()).isFalse();
+    assertThat(findings(0, 1, 2)).contains("[index-building]");
     assertFails(Kind.UNAVAILABLE, "records so far", orders.query(ALL));
     IntStream.range(0, 3).forEach(node -> ring.slowDisk(node, Duration.ofMillis(1)));
 
@@ -217,6 +218,14 @@ final class IndexesTest {
     ring.run(Duration.ofMinutes(1));
 
     assertThat(keys(ALL.limit(1_000))).isEqualTo(numbers(0, 4_000));
+    assertThat(findings(0, 2, 3, 4)).doesNotContain("[index-building]");
+  }
+
+  private String findings(int... nodes) {
+    return IntStream.of(nodes)
+        .mapToObj(node -> ring.node(node).health().await())
+        .toList()
+        .toString();
   }
 
   @Test

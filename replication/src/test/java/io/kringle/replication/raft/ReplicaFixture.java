@@ -17,7 +17,6 @@ import io.kringle.replication.messages.stored.OpId;
 import io.kringle.replication.messages.stored.PastMerge;
 import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.replication.messages.stored.RecordChecksum;
-import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.replication.messages.stored.RowChange;
 import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.replication.protocol.Cluster;
@@ -221,7 +220,7 @@ public final class ReplicaFixture
   public void merge(PastMerge merge, Entry.CommitMerge entry) {}
 
   @Override
-  public void resume(long arc, RecoveryFence fence) {}
+  public void resume(long arc, Entry.Resume entry) {}
 
   @Override
   public void merged(
