@@ -16,6 +16,8 @@ import java.util.UUID;
  * first fields, and by a range of the next one.
  *
  * <pre>{@code
+ * record Order(String customer, Instant placedAt) {}
+ * KringleMap<Order> orders = node.store().map("orders", Order.class);
  * IndexQuery newest = IndexQuery.on("by-customer").equalTo("ann").descending().limit(20);
  * MapPage<Order> page = orders.query(newest).await();
  * }</pre>

@@ -109,6 +109,8 @@ public interface KringleMap<V> {
    * the servers go on by themselves.
    *
    * <pre>{@code
+   * record Order(String customer, Instant placedAt) {}
+   * KringleMap<Order> orders = node.store().map("orders", Order.class);
    * orders.index("by-customer", IndexField.text("customer"), IndexField.time("placedAt")).await();
    * }</pre>
    *

@@ -203,6 +203,49 @@ final class AccessHttpTest {
     assertThat(transact(writer, absent, put).body()).contains("failed").doesNotContain("\"x\"");
   }
 
+  private static String limitedTo(String prefix) {
+    return token(
+        "\"read\", \"write\", \"publish\"",
+        ", \"keys\": [\"%s\"], \"topics\": [\"%s\"]".formatted(prefix, prefix));
+  }
+
+  @Test
+  void indexNeedsATokenForItsWholeMap() {
+    String whole = limitedTo("indexed/");
+    String part = limitedTo("indexed/ann");
+    String index = "/v1/indexes/indexed/i";
+    String fields = "{\"fields\": [{\"path\": \"v\", \"type\": \"text\"}]}";
+    for (String token : List.of(part, whole)) {
+      List<HttpRequest.Builder> requests =
+          List.of(
+              by(token, first, index).PUT(BodyPublishers.ofString(fields)),
+              by(token, first, index + "/query").POST(BodyPublishers.ofString("{}")),
+              by(token, first, index + "/mismatches"),
+              by(token, first, "/v1/indexes?map=indexed"));
+      assertThat(requests)
+          .map(request -> send(request).statusCode())
+          .containsOnly(token.equals(whole) ? 200 : 403);
+    }
+
+    assertThat(json(send(by(part, first, "/v1/indexes"))).path("indexes")).isEmpty();
+    assertThat(json(send(by(whole, first, "/v1/indexes"))).path("indexes")).hasSize(1);
+    GatewayFixture.assertProblem(send(by(part, first, index).DELETE()), 403);
+  }
+
+  @Test
+  void effectNeedsATokenForItsTopic() {
+    String token = limitedTo("sent");
+    String put = "{'put': 'sent/1', 'value': 'x'}, ";
+
+    GatewayFixture.assertProblem(
+        transact(token, "", put + "{'publish': 'other', 'value': 'x'}"), 403);
+    GatewayFixture.assertProblem(
+        transact(token, "", put + "{'enqueue': 'other', 'value': 'x'}"), 403);
+    assertThat(status(token, first, "/v1/kv/sent/1")).isEqualTo(404);
+    assertThat(transact(token, "", put + "{'publish': 'sent', 'value': 'x'}").statusCode())
+        .isEqualTo(200);
+  }
+
   private static HttpResponse<String> transact(String token, String conditions, String then) {
     String body = "{'if': [" + conditions + "], 'then': [" + then + "]}";
     return send(

@@ -75,6 +75,8 @@ class DisconnectedRequestsTest {
       Map.of(
           "batchRecords",
           "{'operations': [{'put': 'a', 'value': 'b'}]}",
+          "declareIndex",
+          "{'fields': [{'path': 'a', 'type': 'text'}]}",
           "transact",
           "{'then': [{'put': 'a', 'value': 'b'}]}",
           "enqueueTasks",

@@ -50,7 +50,12 @@ class RoutePermissionsTest {
       PUT /v1/fences/{key...} write
       DELETE /v1/fences/{key...} write
       POST /v1/kv:batch read,write
-      POST /v1/transactions read,write
+      POST /v1/transactions read,write,publish
+      GET /v1/indexes read
+      PUT /v1/indexes/{map}/{index} write
+      DELETE /v1/indexes/{map}/{index} write
+      POST /v1/indexes/{map}/{index}/query read
+      GET /v1/indexes/{map}/{index}/mismatches read
       GET /v1/watch read
       GET /v1/caches monitor
       DELETE /v1/caches/{cache} write
@@ -272,6 +277,10 @@ class RoutePermissionsTest {
       List.of(
           "/v1/kv:batch",
           "/v1/transactions",
+          "/v1/indexes",
+          "/v1/indexes/{map}/{index}",
+          "/v1/indexes/{map}/{index}/query",
+          "/v1/indexes/{map}/{index}/mismatches",
           "/v1/topics",
           "/v1/queues",
           "/v1/sagas",

@@ -24,7 +24,7 @@ final class CancelledCallsTest {
   private static final String HARMLESS =
       ".*\\.(get.*|lookUp|scan.*|count.*|forEach|watch.*|find|list|status|describe|locate|health|metrics"
           + "|ended|leaveProgress|page|clients|hosts|slowOperations|names|queues|pools|backlog"
-          + "|deadLetters|outcome|connect|(try)?[aA]cquire.*)";
+          + "|indexes|query|mismatches|deadLetters|outcome|connect|(try)?[aA]cquire.*)";
 
   /** These begin with a read. */
   private static final String NOT_YET =

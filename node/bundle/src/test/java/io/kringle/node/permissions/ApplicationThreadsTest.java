@@ -47,7 +47,7 @@ class ApplicationThreadsTest {
       EntityRef.ask KringleService.call KringleSaga.start KringleCache.get KringleCache.getAsync
       KringleMap.get KringleMap.getEntry KringleMap.getStale KringleMap.getAll KringleMap.scan
       KringleMap.update KringleMap.forEach KringleStore.forEach Kringle.metrics
-      KringleBlobs.get KringleBlobs.pin KringleBlobs.put KringleCache.lookUp KringleMap.getEach
+      KringleBlobs.get KringleBlobs.pin KringleBlobs.put KringleCache.lookUp KringleMap.getEach KringleMap.query
       TaskWorker.ended StoreWatch.ended TopicSubscription.ended GroupMembership.ended
       """;
 

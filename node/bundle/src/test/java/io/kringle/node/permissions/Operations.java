@@ -54,7 +54,6 @@ final class Operations {
     table.records();
     table.maps();
     table.indexes();
-    table.effects();
     table.blobs();
     table.ring();
     new NamedOperations(table).add();
@@ -232,6 +231,13 @@ final class Operations {
     index("query", map -> map.query(IndexQuery.on("i")), READ);
     index("count of a query", map -> map.count(IndexQuery.on("i")), READ);
     index("mismatches", map -> map.mismatches("i", Optional.empty()), READ);
+  }
+
+  /** Returns the rows that need a member whose handles are no proxies. */
+  static List<Operation> ofEffects() {
+    Operations table = new Operations();
+    table.effects();
+    return table.rows;
   }
 
   private void effects() {

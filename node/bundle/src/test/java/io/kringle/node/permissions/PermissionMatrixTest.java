@@ -96,6 +96,7 @@ class PermissionMatrixTest {
     connect(GuardedRing.grant(Set.of(Role.READ, Role.WRITE), own, List.of()));
     connect(GuardedRing.grant(EnumSet.complementOf(EnumSet.of(Role.ADMIN)), List.of(), own));
     Operations.all().forEach(PermissionMatrixTest::run);
+    Operations.ofEffects().forEach(PermissionMatrixTest::run);
   }
 
   private static void connect(Grant grant) {
