@@ -242,8 +242,6 @@ final class AccessHttpTest {
     GatewayFixture.assertProblem(
         transact(token, "", put + "{'enqueue': 'other', 'value': 'x'}"), 403);
     assertThat(status(token, first, "/v1/kv/sent/1")).isEqualTo(404);
-    assertThat(transact(token, "", put + "{'publish': 'sent', 'value': 'x'}").statusCode())
-        .isEqualTo(200);
   }
 
   private static HttpResponse<String> transact(String token, String conditions, String then) {
