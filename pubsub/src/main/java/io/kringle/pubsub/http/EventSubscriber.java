@@ -100,11 +100,16 @@ final class EventSubscriber implements TopicHandler, RemoteSubscriber, Assignee 
     if (report.isCumulative()) {
       return unacknowledged.acknowledgeUpTo(report.number()) > 0;
     }
-    return (report.isReturned() && options.group().isEmpty())
+    return (report.isReturned() && !staysAfterReturn())
         || report
             .failure()
             .map(reason -> unacknowledged.fail(report.number(), reason))
             .orElseGet(() -> unacknowledged.acknowledge(report.number()) > 0);
+  }
+
+  @Override
+  public boolean staysAfterReturn() {
+    return options.group().isPresent();
   }
 
   @Override

@@ -21,6 +21,11 @@ public interface Assignee {
    */
   boolean apply(ItemReport report);
 
+  /** Whether a client that hands back an item goes on working, because it then gets fewer items. */
+  default boolean staysAfterReturn() {
+    return false;
+  }
+
   /** Fails an item whose result was too large to be read, if a caller waits for it. */
   default void tooLarge(long number) {}
 

@@ -185,7 +185,7 @@ public final class OpenStream {
 
   private void apply(ItemReport report) {
     checkSize(report);
-    if (report.isReturned()) {
+    if (report.isReturned() && !assignee.staysAfterReturn()) {
       // The client gets no more items, or it would receive this one again forever.
       assignee.retire(EndedJson.CLOSED);
     }
