@@ -6,7 +6,7 @@ import threading
 import time
 
 from proxy import Proxy
-from ring import Unavailable, check, check_equal
+from ring import Unavailable, await_true, check, check_equal
 
 # nginx closes a response after 60 s without data.
 SILENCE = 65
@@ -24,6 +24,7 @@ ENTITY = '/v1/entity-types/{type}/commands'
 ANYCAST = '/v1/topics/{topic}/anycast'
 PUSH = '/v1/blobs/{blob}/push'
 WEBRTC = '/v1/webrtc/events'
+SHARED = '/v1/streams'
 
 
 class Stream:
@@ -34,6 +35,7 @@ class Stream:
         self.limit = 10 * ring.slowdown
         self.events = queue.SimpleQueue()
         self.ack_path = None
+        self.changes_path = None
         threading.Thread(target=self.read, args=[ring.events(proxy, path)], daemon=True).start()
         self.expect(lambda event: True, 'sign of life')
 
@@ -42,6 +44,8 @@ class Stream:
             for event in events:
                 if event.get('event') == 'subscribed':
                     self.ack_path = json.loads(event['data']).get('answers')
+                if event.get('event') == 'sharing':
+                    self.changes_path = json.loads(event['data'])['changes']
                 self.events.put(event)
 
     def expect(self, condition, what):
@@ -76,9 +80,14 @@ def run(ring):
     proxy = Proxy(ring, ring.nodes[:1])
     paths = ring.call('GET', '/v1/openapi.json', node=proxy).json()['paths']
     check_equal({path for path, operations in paths.items() if 'text/event-stream' in str(operations)},
-                {*STREAMS, SERVICE, ENTITY, ANYCAST, PUSH, WEBRTC}, 'the routes with event streams')
+                {*STREAMS, SERVICE, ENTITY, ANYCAST, PUSH, WEBRTC, SHARED}, 'the routes with event streams')
 
     streams = [(Stream(ring, proxy, path), method, cause) for each in STREAMS.values() for path, method, cause in each]
+    shared = Stream(ring, proxy, SHARED)
+    await_true(lambda: shared.changes_path, 'the shared stream to open')
+    change = {'changes': [{'stream': 1, 'open': '/v1/watch?key=carried'}]}
+    ring.call('POST', shared.changes_path, json.dumps(change), node=proxy)
+    streams.append((shared, 'PUT', '/v1/kv/carried'))
     # The node itself ends this stream unless a browser answers the challenge.
     Stream(ring, proxy, WEBRTC).expect_data('challenge')
     service = Stream(ring, proxy, '/v1/services/s?concurrency=4')
