@@ -53,6 +53,6 @@ export function queryBody(options: QueryOptions, count: boolean): Buffer {
   try {
     return Buffer.from(stringify({ ...options, timeout: undefined, signal: undefined, count }));
   } catch (error) {
-    throw new InvalidError(`a value of the query is invalid: ${error}`);
+    throw new InvalidError(`a value of the query is invalid: ${String(error)}`);
   }
 }
