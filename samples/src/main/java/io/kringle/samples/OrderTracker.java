@@ -27,7 +27,7 @@ public final class OrderTracker {
   private final KringleTopic<Changed> events;
   private final KringleQueue<Receipt> mails;
 
-  /** How far an order has come. */
+  /** The state of an order. */
   public enum Status {
     PLACED,
     PAID

@@ -47,7 +47,7 @@ public final class KeyIndex {
   private boolean isRunning;
   private boolean hasEntries;
 
-  /** How often rows with entries may have been replaced otherwise than by a log; 0 once pruned. */
+  /** Counts the changes outside the log that may have left stale entries; 0 once pruned. */
   private long entryDoubts;
 
   private boolean hasFailed;

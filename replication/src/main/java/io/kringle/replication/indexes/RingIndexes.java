@@ -46,7 +46,7 @@ public final class RingIndexes implements Indexes {
   private static final Id CATALOG = Id.ofKey(IndexDefinition.Catalog.KEY);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /** How long a declaration, and how long a query, waits for an index to become complete. */
+  /** The timeouts of a declaration and of a query that wait for an index build. */
   private static final Duration DECLARATION_WAIT = Duration.ofSeconds(3);
 
   private static final Duration QUERY_WAIT = Duration.ofMillis(500);

@@ -19,7 +19,7 @@ public interface Sinks {
    */
   void send(Effect effect, OutboxPosition position, Consumer<Optional<Failure>> done);
 
-  /** How many effects a destination has taken, and why it has not taken the next. */
+  /** The number of effects that a destination accepted, and the failure of the next. */
   record Pushed(int count, Optional<Failure> failure) {}
 
   /**
