@@ -125,6 +125,16 @@ record TransportContext(
               .formatted(hello.id().brief(), at));
     }
     Optional<Id> own = ring.ringId();
+    // As a leader, it would drop what the ring has stored and its own format lacks.
+    boolean isNewMember = hello.ring().isEmpty() && !hello.peer().isClient();
+    if (isNewMember
+        && hello.maxVersion() < Handshake.VERSION
+        && own.isPresent()
+        && !self.isClient()) {
+      throw HandshakeException.permanent(
+          "%s runs an older version of Kringle than %s, and cannot join its ring; upgrade it first"
+              .formatted(at, self.endpoint()));
+    }
     if (own.isPresent() && hello.ring().isPresent() && !own.equals(hello.ring())) {
       String reason =
           "ring id mismatch: %s is in ring %s, but %s is in ring %s"

@@ -182,7 +182,7 @@ class HostilePeersTest {
 
   private Socket introducedWithVersion1() throws IOException {
     Socket socket = connect();
-    send(socket, hello(STRANGER, NOWHERE, 1));
+    send(socket, hello(STRANGER, NOWHERE, 1, Optional.of(TestNode.RING)));
     assertThat(readGreeting(socket)).isInstanceOf(Hello.class);
     return socket;
   }
@@ -216,16 +216,32 @@ class HostilePeersTest {
     }
   }
 
+  @Test
+  void refusesNewMemberOfOlderVersionButServesSuchAClient() throws IOException {
+    try (Socket socket = connect()) {
+      send(socket, hello(STRANGER, NOWHERE, Handshake.VERSION - 1));
+      Refusal refusal = (Refusal) readGreeting(socket);
+      assertThat(refusal.permanent()).isTrue();
+      assertThat(refusal.reason()).endsWith("cannot join its ring; upgrade it first");
+    }
+    try (Socket socket = connect()) {
+      send(socket, hello(STRANGER, Endpoint.ofClient(STRANGER), Handshake.VERSION - 1));
+      assertThat(readGreeting(socket)).isInstanceOf(Hello.class);
+    }
+  }
+
   private static ByteBuf hello(Id id, Endpoint advertised) {
     return hello(id, advertised, Handshake.VERSION);
   }
 
   private static ByteBuf hello(Id id, Endpoint advertised, int version) {
+    return hello(id, advertised, version, Optional.empty());
+  }
+
+  private static ByteBuf hello(Id id, Endpoint advertised, int version, Optional<Id> ring) {
     ByteBuf bytes = Unpooled.buffer();
     Handshake.write(
-        bytes,
-        new Hello(
-            false, 1, version, 0, id, 1, 1, 1, Optional.empty(), Optional.empty(), advertised));
+        bytes, new Hello(false, 1, version, 0, id, 1, 1, 1, ring, Optional.empty(), advertised));
     return bytes;
   }
 

@@ -31,8 +31,11 @@ public final class Handshake {
   /** The maximum size of a greeting, including the header. */
   public static final int MAX_BYTES = 1024;
 
-  /** The protocol version. Version 2 differs from 1 only in that its nodes number their formats. */
-  public static final int VERSION = 2;
+  /**
+   * The protocol version. Nodes of version 2 number their formats, and those of 3 are certain to
+   * keep indexes and effects. The messages are the same.
+   */
+  public static final int VERSION = 3;
 
   /** The oldest version that a peer may speak. */
   public static final int MIN_VERSION = 1;
