@@ -184,6 +184,25 @@ class OverloadedRingTest {
     assertThat(lease.isValid()).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"put", "scan"})
+  void steadyLoadOfLargeValuesOnVerySlowRingIsServedOrRejected(String kind) {
+    start(TIMEOUT);
+    byte[] large = new byte[900_000];
+    ring.get(client.store().put("large", large), LIMIT);
+    ring.simulation()
+        .network()
+        .limit(1_200_000, message -> 100 + LaneOperations.payloadBytes(message));
+
+    IntFunction<KringleFuture<?>> operation =
+        kind.equals("put")
+            ? _ -> client.store().put("large", large)
+            : _ -> client.store().scan(ScanOptions.prefix("large"));
+
+    assertThat(goodput(12, keepOpen(16, operation))).isGreaterThan(0.9);
+    assertThat(failures().keySet()).isSubsetOf(Kind.OVERLOADED);
+  }
+
   /** An overload settles within two timeouts, so the small size shortens those of costly lanes. */
   private static Duration timeoutOf(String lane) {
     if (lane.matches("lease_acquire|listing|cache_(load|manage|put)|update")) {

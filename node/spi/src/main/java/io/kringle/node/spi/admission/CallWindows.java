@@ -262,7 +262,7 @@ public final class CallWindows {
         leaving.cancel();
         hasLeft = false;
         if (claim != null) {
-          claim.release();
+          claim.release(result.isOk());
         }
         leave(result.isOk());
         if (result.isOk() && held > 0) {

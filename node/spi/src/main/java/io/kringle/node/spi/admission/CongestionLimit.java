@@ -11,7 +11,7 @@ final class CongestionLimit {
   static final int MIN = 4;
 
   /** The time that a call may spend in the ring's queues: beyond it, messages are repeated. */
-  private static final long MAX_DELAY = 400_000_000;
+  static final long MAX_DELAY = 400_000_000;
 
   /** The shares of late calls above which the ring is congested, and below which it has room. */
   private static final double CONGESTED = 0.1;

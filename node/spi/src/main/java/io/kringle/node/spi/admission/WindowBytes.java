@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the data of a window's calls in progress. The limits of calls adapt only after a round of
- * late ones, and a single round of large values can fill the queues of the ring for seconds. Not
- * thread-safe.
+ * late ones, and a single round of large values can fill the queues of the ring for seconds. So
+ * this limit starts low, doubles with each timely round, and falls to what Little's law allows
+ * after a late call. Not thread-safe.
  */
 final class WindowBytes {
   static final long MAX = 4 << 20;
@@ -19,37 +20,61 @@ final class WindowBytes {
   /** The assumed size of a response, until one has arrived. */
   static final long FIRST_GUESS = 1 << 20;
 
-  /** A call that outlasts an attempt may be stuck, and must not hold up the others. */
-  private static final Duration STUCK = Duration.ofSeconds(1);
+  private static final long MIN = 1 << 20;
+  private static final long MIN_PATIENCE = Duration.ofSeconds(1).toNanos();
+  private static final long MAX_PATIENCE = 4 * MIN_PATIENCE;
 
   private static final int WEIGHT = 4;
 
   private final Scheduler scheduler;
   private final Runnable freed;
   private long running;
+  private long limit = MIN;
+
+  /**
+   * The time after which a call may be stuck, and must not hold up the others. It follows their
+   * latency, or else a slow ring would get more calls every second.
+   */
+  private long patience = MIN_PATIENCE;
 
   /** The mean size of recent responses; negative if none was reported. */
   private long response = -1;
 
   /** The room that one call has taken. */
   final class Claim {
-    private long bytes;
+    private final long bytes;
+    private boolean isCounted = true;
+    private final long ahead = running;
+    private final long began = scheduler.now();
     private final Timer expiry;
 
     private Claim(long bytes) {
       this.bytes = bytes;
       running += bytes;
-      expiry = scheduler.after(STUCK, this::free);
+      expiry = scheduler.after(Duration.ofNanos(patience), this::expire);
     }
 
-    void release() {
+    void release(boolean isOk) {
       expiry.cancel();
+      if (isOk) {
+        long took = Math.max(1, scheduler.now() - began);
+        double fitting = (double) (ahead + bytes) * CongestionLimit.MAX_DELAY / took;
+        long next =
+            took > CongestionLimit.MAX_DELAY ? Math.min(limit, (long) fitting) : limit + bytes;
+        limit = Math.clamp(next, MIN, MAX);
+        patience = Math.clamp(2 * took, MIN_PATIENCE, MAX_PATIENCE);
+      }
+      free();
+    }
+
+    private void expire() {
+      patience = Math.min(MAX_PATIENCE, 2 * patience);
       free();
     }
 
     private void free() {
-      running -= bytes;
-      bytes = 0;
+      running -= isCounted ? bytes : 0;
+      isCounted = false;
       freed.run();
     }
   }
@@ -62,7 +87,7 @@ final class WindowBytes {
   /** Whether a call may begin. One that is alone always may. */
   boolean fits(long declared) {
     long bytes = expected(declared);
-    return running == 0 || bytes < SMALL || running + bytes <= MAX;
+    return running == 0 || bytes < SMALL || running + bytes <= limit;
   }
 
   /** Counts a call that begins; returns null if it is small. */
