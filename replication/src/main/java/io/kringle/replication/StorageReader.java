@@ -69,6 +69,11 @@ public interface StorageReader {
   /** Returns the estimated number of records on an arc. */
   long count(Arc arc);
 
+  /** Whether this reader belongs to a dry run, and has left out rows that are not in memory. */
+  default boolean hasMissed() {
+    return false;
+  }
+
   /** Receives the entries of the key index. */
   interface IndexVisitor {
 

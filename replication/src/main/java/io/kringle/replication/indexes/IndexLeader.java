@@ -108,27 +108,27 @@ final class IndexLeader implements LeaderDuty {
           done.accept(new Refusal(failure.kind(), failure.message()));
       case Result.Ok<KeyRange>(KeyRange range)
           when query.from().isEmpty() || range.contains(query.from()) ->
-          leader.readMany(
+          leader.walk(
               query.from().length(),
               reader -> {
+                EntryWalk walk = new EntryWalk(replica, query, range);
                 if (replica.range().contains(query.id())) {
-                  new EntryWalk(replica, query, range).run(reader);
+                  walk.run(reader);
                 }
+                return walk;
               },
-              reply -> answer(query, index, range, reply),
+              (walk, reply) -> answer(query, index, walk, reply),
               done);
       case Result.Ok<KeyRange> _ ->
           done.accept(new Refusal(Failure.Kind.INVALID, EntryPages.FOREIGN_CURSOR));
     }
   }
 
-  private void answer(Query query, ArcIndex index, KeyRange range, Consumer<Reply> done) {
+  private void answer(Query query, ArcIndex index, EntryWalk walk, Consumer<Reply> done) {
     if (!replica.range().contains(query.id()) || !replica.marks().indexes().contains(index)) {
       done.accept(NotLeader.UNKNOWN);
       return;
     }
-    EntryWalk walk = new EntryWalk(replica, query, range);
-    walk.run(replica.node.storage);
     long bytes = walk.replyBytes() + (long) WAITING_KEY_BYTES * walk.unsettled.size();
     if (walk.unsettled.isEmpty()) {
       done.accept(finish(walk, index));

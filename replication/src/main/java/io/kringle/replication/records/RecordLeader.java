@@ -112,7 +112,11 @@ public final class RecordLeader implements LeaderDuty {
       leader.confirmArrival(
           leader.unlessClosed(reply -> reader.countInBackground(scan, reply)), done);
     } else {
-      leader.readMany(0, reader.reads(scan), reply -> reader.scan(scan, reply), done);
+      leader.walk(
+          0,
+          from -> reader.walk(scan, from),
+          (page, reply) -> reader.answer(scan, page, reply),
+          done);
     }
   }
 

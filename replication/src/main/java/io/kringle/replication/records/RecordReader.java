@@ -6,6 +6,7 @@ import io.kringle.replication.KeyScan;
 import io.kringle.replication.Outboxes;
 import io.kringle.replication.Posting;
 import io.kringle.replication.Reads;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.arcs.leader.ArcLeader;
 import io.kringle.replication.context.BackgroundReads.Priority;
 import io.kringle.replication.messages.ClientMessage;
@@ -146,13 +147,17 @@ public final class RecordReader {
     };
   }
 
-  /** Returns the reads of {@link #scan}. */
-  Reads reads(RecordMessage.ScanRequest scan) {
-    return from -> {
-      if (replica.range().contains(scan.id())) {
-        new KeyPageReader(replica, scan, new ArrayList<>()).read(from);
-      }
-    };
+  /** A page of a scan, and the expired keys that it omits. */
+  record Walked(KeyPageReader reader, KeyPage page, List<String> expired) {}
+
+  /** Reads a page; empty if the scan begins outside the arc. */
+  Optional<Walked> walk(RecordMessage.ScanRequest scan, StorageReader from) {
+    if (!replica.range().contains(scan.id())) {
+      return Optional.empty();
+    }
+    List<String> expired = new ArrayList<>();
+    KeyPageReader reader = new KeyPageReader(replica, scan, expired);
+    return Optional.of(new Walked(reader, reader.read(from), expired));
   }
 
   /** Reads records until the reply is full; {@code keys} maps each reply position to its key. */
@@ -196,20 +201,18 @@ public final class RecordReader {
     }
   }
 
-  void scan(RecordMessage.ScanRequest scan, Consumer<Reply> done) {
-    List<String> expired = new ArrayList<>();
-    if (!replica.range().contains(scan.id())) {
+  private void scan(RecordMessage.ScanRequest scan, Consumer<Reply> done) {
+    answer(scan, walk(scan, replica.node.storage), done);
+  }
+
+  void answer(RecordMessage.ScanRequest scan, Optional<Walked> found, Consumer<Reply> done) {
+    Walked walked = found.orElse(null);
+    if (walked == null || walked.reader().reportDamage()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
-      return;
-    }
-    KeyPageReader reader = new KeyPageReader(replica, scan, expired);
-    KeyPage page = reader.read(replica.node.storage);
-    if (reader.reportDamage()) {
-      done.accept(ClientMessage.NotLeader.UNKNOWN);
-    } else if (!expired.isEmpty()) {
-      expireFirst(expired, reply -> scan(scan, reply), done);
+    } else if (!walked.expired().isEmpty()) {
+      expireFirst(walked.expired(), reply -> scan(scan, reply), done);
     } else {
-      fillIn(reader, page, done);
+      fillIn(walked.reader(), walked.page(), done);
     }
   }
 
@@ -224,7 +227,7 @@ public final class RecordReader {
       return;
     }
     if (replica.node.background.backlog() >= MAX_BACKGROUND_BACKLOG) {
-      leader.readApplied(reads(scan), reply -> scan(scan, reply), done);
+      leader.readApplied(from -> walk(scan, from), reply -> scan(scan, reply), done);
       return;
     }
     KeyPageReader reader = new KeyPageReader(replica, scan, List.of());

@@ -93,6 +93,11 @@ public final class DiskCache {
       this.disk = disk;
     }
 
+    @Override
+    public boolean hasMissed() {
+      return !missed.isEmpty();
+    }
+
     private boolean areCached(List<?> rows) {
       return !missed.addAll(rows.stream().filter(evicted::contains).toList());
     }

@@ -65,6 +65,11 @@ public final class CacheProbe implements StorageReader {
     misses.add(read);
   }
 
+  @Override
+  public boolean hasMissed() {
+    return !misses.isEmpty();
+  }
+
   private boolean isFull() {
     return misses.size() >= maxMisses;
   }

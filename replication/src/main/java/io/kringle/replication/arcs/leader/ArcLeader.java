@@ -1,6 +1,7 @@
 package io.kringle.replication.arcs.leader;
 
 import io.kringle.replication.Reads;
+import io.kringle.replication.StorageReader;
 import io.kringle.replication.arcs.transfer.Audit;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.ClientMessage.Reply;
@@ -13,6 +14,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -212,6 +214,28 @@ public final class ArcLeader {
   /** Serves a linearizable read of any rows. */
   public void readMany(int bytes, Reads rows, ReadQueue.Read request, Consumer<Reply> done) {
     inAnyOrder(bytes, rows, () -> confirm(unlessClosed(request), done), done);
+  }
+
+  /**
+   * Serves a linearizable read whose walk over the rows changes nothing. A dry run that has missed
+   * no row need not be repeated if the read can be answered at once.
+   */
+  public <W> void walk(
+      int bytes,
+      Function<StorageReader, W> walk,
+      BiConsumer<W, Consumer<Reply>> answer,
+      Consumer<Reply> done) {
+    Rehearsal<W> rehearsal = new Rehearsal<>(replica, walk);
+    ReadQueue.Read request = unlessClosed(reply -> answer.accept(rehearsal.result(), reply));
+    inAnyOrder(
+        bytes,
+        rehearsal,
+        () -> {
+          confirm(request, done);
+          // Reads that wait for a majority are limited only in number.
+          rehearsal.forget();
+        },
+        done);
   }
 
   /** Continues a read for which leadership has been confirmed. */
