@@ -12,6 +12,7 @@ import io.kringle.DurableEntity;
 import io.kringle.EntityType;
 import io.kringle.GroupOptions;
 import io.kringle.Headers;
+import io.kringle.IndexField;
 import io.kringle.Kringle;
 import io.kringle.KringleCache;
 import io.kringle.KringleQueue;
@@ -130,6 +131,39 @@ final class ConsoleBrowserTest extends ConsoleFixture {
     page.locator("dialog button").getByText("Move").click();
 
     Await.await().until(() -> "parcel/ø,1".equals(handled.peek()));
+  }
+
+  @Test
+  void indexIsQueriedCountedAndDroppedAndShowsItsMismatches() {
+    node.store()
+        .map("scores", byte[].class)
+        .index("by-team", IndexField.text("team"), IndexField.number("points"))
+        .await();
+    node.store().put("scores/ann", "{\"team\":\"red\",\"points\":9}").await();
+    node.store().put("scores/bob", "{\"team\":\"red\",\"points\":10}").await();
+    node.store().put("scores/cat", "{\"team\":\"blue\",\"points\":11}").await();
+    node.store().put("scores/" + MARKUP, "{\"team\":\"red\",\"points\":\"many\"}").await();
+    signIn(admin, "indexes");
+    page.locator("td a").getByText("by-team").click();
+    Locator found = page.getByLabel("Query by-team").locator("td a");
+    assertThat(found).hasText(new String[] {"scores/cat", "scores/ann", "scores/bob"});
+    assertThat(page.getByLabel("Records that no query finds").locator("td"))
+        .hasText(new String[] {"scores/" + MARKUP, "points is not a number"});
+
+    page.getByLabel("team equals").fill("red");
+    page.getByLabel("points at least").fill("9.5");
+    button("Find").click();
+    assertThat(found).hasText(new String[] {"scores/bob"});
+    button("Count").click();
+    assertThat(page.getByText("Records found: 1")).isVisible();
+
+    page.getByLabel("points at least").fill("few");
+    button("Find").click();
+    assertThat(page.getByRole(AriaRole.ALERT)).containsText("a number");
+
+    button("Drop").click();
+    page.locator("dialog button").getByText("Drop").click();
+    assertThat(page.getByText("No indexes")).isVisible();
   }
 
   @Test
@@ -324,7 +358,7 @@ final class ConsoleBrowserTest extends ConsoleFixture {
     signIn(reader, "keys?key=shop/price");
 
     assertThat(page.locator(".payload pre")).hasText("7");
-    assertThat(page.locator("nav a")).hasText(new String[] {"Keys"});
+    assertThat(page.locator("nav a")).hasText(new String[] {"Keys", "Indexes"});
     assertThat(page.locator("main button"))
         .hasText(new String[] {"Count", "Browse", "Download", "Reload"});
 
@@ -353,6 +387,7 @@ final class ConsoleBrowserTest extends ConsoleFixture {
       "Hosts",
       "Slow operations",
       "Keys",
+      "Indexes",
       "Caches",
       "Topics",
       "Entities",
