@@ -57,6 +57,11 @@ public record Effect(
     return OVERHEAD_BYTES + to.bytes() + envelope.size() + terms.map(TaskTerms::bytes).orElse(0);
   }
 
+  /** Whether it must arrive in the order of commits: a message, or a task in a lane. */
+  public boolean isOrdered() {
+    return !to.isQueue() || terms.flatMap(TaskTerms::lane).isPresent();
+  }
+
   /** Returns a copy with another id and payer. */
   public Effect with(long otherId, String otherPayer) {
     return new Effect(to, otherId, envelope, terms, otherPayer);

@@ -17,6 +17,7 @@ import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,6 +108,28 @@ final class TransactionEffectsTest {
     assertThat(client.topics().describe("events").await().orElseThrow().lastSequence())
         .isEqualTo(60);
     assertThat(published()).isEqualTo(upTo(60));
+  }
+
+  @Test
+  void tasksOfALaneRunInCommitOrderIfTheirTransactionsShareAnyRecord() {
+    IntFunction<KringleFuture<Void>> enqueue =
+        number ->
+            store.transact(tx -> {
+              int next = tx.get("counter").text().map(Integer::parseInt).orElse(0) + 1;
+              tx.put("own/" + number, "x");
+              tx.put("counter", "" + next);
+              tx.enqueue(mails, "" + next, TaskOptions.DEFAULT.lane("ann"));
+            });
+    // The other servers' effects must wait for those of this one.
+    ring.slowDisk(0, Duration.ofMillis(50));
+    ring.lose(0.05);
+    IntStream.range(0, 40).forEach(number -> enqueue.apply(number).await());
+    ring.lose(0);
+    List<String> sent = new ArrayList<>();
+    mails.work((mail, _) -> sent.add(mail), 4);
+    ring.await(() -> sent.size() >= 40, LIMIT);
+
+    assertThat(sent).isEqualTo(upTo(40));
   }
 
   @Test

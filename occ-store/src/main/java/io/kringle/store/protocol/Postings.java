@@ -52,8 +52,9 @@ final class Postings {
     List<Posting> held = new ArrayList<>();
     List<Posting> markers = new ArrayList<>();
     byDestination.forEach((to, own) -> {
-      held.add(new Posting(transaction, 0, to, to.isQueue() ? List.of() : others, own));
-      if (!to.isQueue()) {
+      boolean isOrdered = own.stream().anyMatch(Effect::isOrdered);
+      held.add(new Posting(transaction, 0, to, isOrdered ? others : List.of(), own));
+      if (isOrdered) {
         markers.add(new Posting(transaction, 0, to, List.of(holder.key()), List.of()));
       }
     });
