@@ -12,7 +12,10 @@ import java.util.Optional;
 
 /** Checks the keys and values of a transaction. Thread-safe. */
 public final class TransactionLimits {
-  public static final Failure NO_KEYS = invalid("the transaction reads and writes no key");
+  public static final Failure NO_KEYS =
+      invalid(
+          "the transaction reads and writes no key; only calls on the transaction count, and no"
+              + " query does");
 
   private TransactionLimits() {}
 

@@ -5,6 +5,7 @@ import static io.kringle.http.route.ProblemException.badRequest;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.JsonBytes;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import tools.jackson.databind.cfg.CoercionAction;
 import tools.jackson.databind.cfg.CoercionInputShape;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -70,6 +72,9 @@ public final class RequestJson {
       throw badRequest(
           "the body is not valid JSON for this route: it has too many elements, or one that is too"
               + " long or too deeply nested");
+    } catch (ValueInstantiationException e) {
+      Throwable reason = Objects.requireNonNullElse(e.getCause(), e);
+      throw badRequest(path(e) + " is invalid: " + reason.getMessage());
     } catch (JacksonException e) {
       throw badRequest("the body is not valid JSON, or has a number that is out of range");
     }
