@@ -151,6 +151,22 @@ final class IndexesTest {
   }
 
   @Test
+  void fieldsOfOneListComeFromTheSameElementAndThoseOfTwoAreCombined() {
+    orders.index("i", text("lines.sku"), text("tags"), number("lines.count")).await();
+    put("a", "{'tags':['x','y'],'lines':[{'sku':'tea','count':1},{'count':50,'sku':'milk'}]}");
+    put("b", "{'tags':'x','lines':[{'sku':'tea'},{'count':50}],'long':" + "9".repeat(5_000) + "}");
+    List<String> lines =
+        numbers(0, 64).stream().map(i -> "{'sku':'s" + i + "','count':" + i + "}").toList();
+    put("c", "{'tags':'x','lines':" + lines + "}");
+
+    assertThat(keys(ALL.equalTo("tea", "x").atLeast(10))).isEmpty();
+    assertThat(keys(ALL.equalTo("tea", "y", 1))).containsExactly("a");
+    assertThat(keys(ALL.equalTo("milk", "x", 50))).containsExactly("a");
+    assertThat(keys(ALL.equalTo("s63", "x", 63))).containsExactly("c");
+    assertThat(orders.indexes().await()).map(IndexStatus::mismatches).containsExactly(0L);
+  }
+
+  @Test
   void showsTheRecordsThatItCannotHold() {
     orders.index("i", number("v")).await();
     putValues(
@@ -206,6 +222,8 @@ final class IndexesTest {
   @Test
   void reportsItsProgressAndSurvivesAFailoverAndNewNodes() {
     load(4_000);
+    // On such slow disks, each merge of a new ring's arcs would take seconds.
+    ring.run(Duration.ofSeconds(30));
     IntStream.range(0, 3).forEach(node -> ring.slowDisk(node, Duration.ofMillis(400)));
     assertThat(orders.index("i", number("v")).await()).isFalse();
     assertThat(findings(0, 1, 2)).contains("[index-building]");
@@ -278,6 +296,7 @@ final class IndexesTest {
     assertFails(Kind.INVALID, "cursor", orders.query(ALL.equalTo(3).after(cursor)));
     assertFails(Kind.INVALID, "cursor", orders.query(ALL.after(Optional.of("orders/1"))));
     assertFails(Kind.INVALID, "the name of an index", orders.index("a/b", number("v")));
+    assertFails(Kind.INVALID, "only names and dots", orders.index("j", number("lines[0].v")));
     IntStream.range(1, 8).forEach(i -> orders.index("i" + i, number("v")).await());
     assertFails(Kind.INVALID, "already has 8 indexes", orders.index("more", number("v")));
   }

@@ -39,7 +39,7 @@ final class IndexBuilder {
   private static final int MARK_BYTES = 4 * IndexCatalog.MAX_BYTES;
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
-  private static final long MAX_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+  private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
   private static final Reply COMMITTED = new CatalogReply(true);
 
   private final ArcLeader leader;

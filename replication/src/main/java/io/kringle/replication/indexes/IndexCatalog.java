@@ -33,7 +33,8 @@ record IndexCatalog(Records records, Codec codec) {
   /** Bounds the entries of a record, which must fit a log entry beside the largest value. */
   static final int MAX_PER_MAP = 8;
 
-  private static final Duration TIMEOUT = Duration.ofMillis(900);
+  /** Longer than an attempt of the request that waits, whose repetition gains from the result. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   void read(Consumer<Result<List<IndexDefinition>>> done) {
     records.read(

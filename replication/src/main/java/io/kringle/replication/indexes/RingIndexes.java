@@ -1,5 +1,6 @@
 package io.kringle.replication.indexes;
 
+import io.kringle.IndexField;
 import io.kringle.IndexQuery;
 import io.kringle.IndexStatus;
 import io.kringle.MismatchPage;
@@ -87,6 +88,20 @@ public final class RingIndexes implements Indexes {
 
   @Override
   public void declare(IndexDefinition index, Duration timeout, Consumer<Result<Boolean>> done) {
+    for (IndexField field : index.fields()) {
+      // Such an index would be complete and empty. A stored one must still be decoded.
+      if (field.path().startsWith("$.")
+          || field.path().endsWith("]")
+          || field.path().contains("].")) {
+        client.fail(
+            done,
+            Failure.Kind.INVALID,
+            "the path of a field has only names and dots, such as lines.product, which stands for"
+                + " each element of a list; was "
+                + Names.abbreviate(field.path()));
+        return;
+      }
+    }
     change(new Declare(index), timeout)
         .then(
             _ -> await(index.map(), index.name(), client.node.deadline(DECLARATION_WAIT), timeout))
@@ -311,6 +326,7 @@ public final class RingIndexes implements Indexes {
     Ranges.within("the limit of a page", limit, 1, KeyScan.MAX_LIMIT);
     String from =
         after
+            .filter(cursor -> !cursor.isEmpty())
             .map(cursor ->
                 EntryPages.position(selection, cursor)
                     .orElseThrow(() -> new IllegalArgumentException(EntryPages.FOREIGN_CURSOR)))

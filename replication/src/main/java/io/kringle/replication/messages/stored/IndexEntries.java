@@ -55,39 +55,29 @@ public final class IndexEntries {
 
   private static void add(List<ArcIndex> indexes, Bytes value, SortedSet<String> entries) {
     List<Found> found = new ArrayList<>();
-    indexes.forEach(index -> index.definition().fields().forEach(it -> found.add(new Found(it))));
+    indexes.forEach(index -> found.add(new Found(index.definition().fields())));
     boolean isObject = JsonFields.read(value, found);
-    int first = 0;
-    for (ArcIndex index : indexes) {
-      int end = first + index.definition().fields().size();
+    for (int i = 0; i < indexes.size(); i++) {
+      String id = indexes.get(i).id();
       entries.addAll(
           isObject
-              ? combine(index.id(), found.subList(first, end))
-              : mismatch(index.id(), "the value is not a JSON object, or is nested too deeply"));
-      first = end;
+              ? entries(id, found.get(i))
+              : mismatch(id, "the value is not a JSON object, or is nested too deeply"));
     }
   }
 
-  /** Returns an entry for each combination of the values of the fields. */
-  private static List<String> combine(String id, List<Found> fields) {
-    long count = 1;
-    for (Found field : fields) {
-      if (field.problem.isPresent()) {
-        return mismatch(id, field.problem.get());
-      }
-      count *= field.values.size();
+  private static List<String> entries(String id, Found found) {
+    if (found.problem().isPresent()) {
+      return mismatch(id, found.problem().get());
     }
-    if (count == 0) {
-      return List.of();
+    if (found.rows.size() > JsonFields.MAX_ENTRIES) {
+      return mismatch(id, "its lists would make more than " + JsonFields.MAX_ENTRIES + " entries");
     }
-    if (count > JsonFields.MAX_VALUES) {
-      return mismatch(id, "its lists would make more than " + JsonFields.MAX_VALUES + " entries");
-    }
-    List<String> entries = List.of(id + fields.size());
-    for (Found field : fields) {
-      List<String> longer = new ArrayList<>();
-      entries.forEach(start -> field.values.forEach(value -> longer.add(start + value + END)));
-      entries = longer;
+    List<String> entries = new ArrayList<>();
+    for (List<String> row : found.rows) {
+      StringBuilder entry = new StringBuilder(id).append(row.size());
+      row.forEach(value -> entry.append(value).append(END));
+      entries.add(entry.toString());
     }
     return bytes(entries) <= MAX_BYTES
         ? entries
