@@ -95,11 +95,13 @@ def run(ring: Servers) -> None:
     for node in ring.nodes:
         limit_memory(ring, node)
         node.environment = LARGE_HOST
-        node.reuses_connections = True
     ring.start()
     bystander, *heavy = clients = [Client(ring, name) for name in ('bystander', 'one', 'two', 'three')]
     for client in clients:
         client.outcomes()
+    # Not earlier: the clients may take longer to start than a server keeps an idle connection.
+    for node in ring.nodes:
+        node.reuses_connections = True
 
     def from_java(command: str) -> collections.Counter[str]:
         for client in heavy:
