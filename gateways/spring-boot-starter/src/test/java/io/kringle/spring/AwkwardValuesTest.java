@@ -49,6 +49,7 @@ final class AwkwardValuesTest {
       List.of(
           // They do not touch a codec.
           "KringleFuture\\..*|Kringle.feature|KringleBuilder.set|KringleStore.(transactAndGet|watch)",
+          "IndexQuery.(atLeast|atMost|greaterThan|lessThan)",
           // They are, or are called by, the codec.
           "(Jackson|Kringle)Codec.encode|ServiceException.received",
           // They only hold a value.

@@ -54,6 +54,8 @@ enum TypedPath {
   ENTITY_PUBLICATION("EntityEffect.publish"),
   TASK("KringleTasks.queue", "KringleQueue.enqueue"),
   TASK_BATCH("KringleQueue.enqueueAll", "TaskRequest.new"),
+  TASK_OF_TRANSACTION("Transaction.enqueue"),
+  TOPIC_OF_TRANSACTION("Transaction.publish"),
   TASK_SCHEDULE("KringleSchedules.put"),
   TOPIC("KringleTopics.topic", "KringleTopic.publish", "KringleTopic.subscribe"),
   TOPIC_GROUP("KringleTopic.publishOnce", "KringleTopic.join"),
@@ -150,6 +152,14 @@ enum TypedPath {
         case TASK -> queue().enqueue(value);
         case TASK_BATCH ->
             queue().enqueueAll(List.of(new TaskRequest<>(value, TaskOptions.DEFAULT))).get(0);
+        case TASK_OF_TRANSACTION -> {
+          KringleQueue<T> queue = queue();
+          yield node.store().transact(tx -> tx.enqueue(queue, value));
+        }
+        case TOPIC_OF_TRANSACTION ->
+            topic()
+                .subscribe(received::complete)
+                .thenCompose(_ -> node.store().transact(tx -> tx.publish(topic(), value)));
         case TASK_SCHEDULE -> schedule();
         case TOPIC ->
             topic().subscribe(received::complete).thenCompose(s -> topic().publish(value));
