@@ -80,6 +80,7 @@ class MainTest {
             "arc",
             "scan",
             "count",
+            "index",
             "load",
             "publish",
             "subscribe",

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** Declares, lists and drops secondary indexes. */
 @Command(
     name = "index",
-    description = "Find records by the fields of their JSON values; manage the indexes.",
+    description = "Find records by their JSON fields; manage the indexes.",
     subcommands = QueryCommand.class)
 public final class IndexCommand {
   static final String MAP = "The map: the part of its keys before the first slash.";

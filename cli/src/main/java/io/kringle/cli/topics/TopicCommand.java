@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** Lists, describes, configures and deletes topics. */
 @Command(
     name = "topic",
-    description = "List and delete topics; manage retention, consumers and dead letters.",
+    description = "Manage topics, their retention, consumers and dead letters.",
     subcommands = {TopicCommand.Retain.class, TopicCommand.DeadLetters.class, SeekCommand.class})
 public final class TopicCommand {
   @Command(
