@@ -20,8 +20,8 @@ LIMIT_MIB = 1024
 VALUE_BYTES = 900_000
 UPLOADS = 150
 SECONDS = 20
-# What glibc and Java choose on 64 cores.
-LARGE_HOST = {'MALLOC_ARENA_MAX': '512', 'KRINGLE_JAVA_OPTS': '-XX:ActiveProcessorCount=64'}
+# What glibc, Java and the launcher choose on 64 cores.
+LARGE_HOST = {'MALLOC_ARENA_MAX': '512', 'KRINGLE_JAVA_OPTS': '-XX:ActiveProcessorCount=64 -XX:CICompilerCount=4'}
 
 
 def limit_memory(ring: Servers, node: Server) -> None:
