@@ -141,6 +141,17 @@ final class TransactionHttpTest extends GatewayFixture {
   }
 
   @Test
+  void namesTheLimitOfAnOrderingKeyThatIsTooLong() {
+    String headers = "{'ordering-key':'" + "k".repeat(600) + "'}";
+
+    HttpResponse<String> response =
+        transact("", "{'publish':'events','value':'1','headers':" + headers + "}");
+
+    assertProblem(response, 400);
+    assertThat(response.body()).contains("headers is invalid", "512 bytes");
+  }
+
+  @Test
   void rejectsAnOversizedOrCompressedRequest() {
     String value = "x".repeat(Transaction.MAX_VALUE_BYTES + 1);
 

@@ -5,7 +5,6 @@ import static io.kringle.http.route.ProblemException.badRequest;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.JsonBytes;
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,6 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
-import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -22,7 +20,6 @@ import tools.jackson.databind.cfg.CoercionAction;
 import tools.jackson.databind.cfg.CoercionInputShape;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
-import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -72,10 +69,11 @@ public final class RequestJson {
       throw badRequest(
           "the body is not valid JSON for this route: it has too many elements, or one that is too"
               + " long or too deeply nested");
-    } catch (ValueInstantiationException e) {
-      Throwable reason = Objects.requireNonNullElse(e.getCause(), e);
-      throw badRequest(path(e) + " is invalid: " + reason.getMessage());
     } catch (JacksonException e) {
+      if (e.getCause() instanceof IllegalArgumentException reason
+          && !(reason instanceof NumberFormatException)) {
+        throw badRequest(path(e) + " is invalid: " + reason.getMessage());
+      }
       throw badRequest("the body is not valid JSON, or has a number that is out of range");
     }
   }
@@ -99,7 +97,7 @@ public final class RequestJson {
     return json.isNull() || json.valueStream().anyMatch(RequestJson::hasNull);
   }
 
-  private static String path(DatabindException e) {
+  private static String path(JacksonException e) {
     String path =
         e.getPath().stream()
             .map(step ->
