@@ -228,7 +228,7 @@ class FloodTest {
           new Greeting.Hello(
               false,
               1,
-              1,
+              Handshake.VERSION,
               0,
               Id.ofKey("newcomer"),
               1,

@@ -140,7 +140,7 @@ class HandshakeTest {
 
   @Test
   void rejectsIncompatibleVersionWithReason() {
-    String other = hex(HELLO).replaceFirst("0100630101", "0100630305");
+    String other = hex(HELLO).replaceFirst("0100630101", "0100637f7f");
     assertThatThrownBy(
             () -> Handshake.read(Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(other))))
         .isInstanceOf(HandshakeException.class)
