@@ -43,7 +43,7 @@ final class JsonFields {
 
   private JsonFields() {}
 
-  /** What one index finds at a place in the JSON, for those of its fields that pass this place. */
+  /** The values of one index in a subtree of the JSON, for the fields whose paths lead into it. */
   static final class Found {
     private final List<IndexField> fields;
 

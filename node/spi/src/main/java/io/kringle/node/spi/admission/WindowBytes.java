@@ -21,8 +21,8 @@ final class WindowBytes {
   static final long FIRST_GUESS = 1 << 20;
 
   private static final long MIN = 1 << 20;
-  private static final long MIN_PATIENCE = Duration.ofSeconds(1).toNanos();
-  private static final long MAX_PATIENCE = 4 * MIN_PATIENCE;
+  private static final long MIN_TIMEOUT = Duration.ofSeconds(1).toNanos();
+  private static final long MAX_TIMEOUT = 4 * MIN_TIMEOUT;
 
   private static final int WEIGHT = 4;
 
@@ -35,7 +35,7 @@ final class WindowBytes {
    * The time after which a call may be stuck, and must not hold up the others. It follows their
    * latency, or else a slow ring would get more calls every second.
    */
-  private long patience = MIN_PATIENCE;
+  private long timeout = MIN_TIMEOUT;
 
   /** The mean size of recent responses; negative if none was reported. */
   private long response = -1;
@@ -51,7 +51,7 @@ final class WindowBytes {
     private Claim(long bytes) {
       this.bytes = bytes;
       running += bytes;
-      expiry = scheduler.after(Duration.ofNanos(patience), this::expire);
+      expiry = scheduler.after(Duration.ofNanos(timeout), this::expire);
     }
 
     void release(boolean isOk) {
@@ -62,13 +62,13 @@ final class WindowBytes {
         long next =
             took > CongestionLimit.MAX_DELAY ? Math.min(limit, (long) fitting) : limit + bytes;
         limit = Math.clamp(next, MIN, MAX);
-        patience = Math.clamp(2 * took, MIN_PATIENCE, MAX_PATIENCE);
+        timeout = Math.clamp(2 * took, MIN_TIMEOUT, MAX_TIMEOUT);
       }
       free();
     }
 
     private void expire() {
-      patience = Math.min(MAX_PATIENCE, 2 * patience);
+      timeout = Math.min(MAX_TIMEOUT, 2 * timeout);
       free();
     }
 
